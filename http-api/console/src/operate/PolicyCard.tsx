@@ -27,12 +27,13 @@ export function PolicyCard({ policy }: { policy: Policy }) {
       <ActionDialog button={shadow ? 'Enforce …' : 'Switch to shadow mode …'} title={shadow ? `Enforce ${name}?` : `Stop enforcing ${name}?`} act={shadow ? 'Enforce' : 'Stop enforcing'} look="plain" send={() => savePolicy({ ...policy, mode: shadow ? 'enforce' : 'shadow' })} />
     </>}>
       <SaveWarnings saved={saved} />
+      {Object.entries(policy.facts ?? {}).map(([fact, { tool }]) => <p key={fact} className="quiet"><code>facts.{fact}</code> is read from the tool {tool}.</p>)}
       <Table label={`Rules of ${name}`} rows={rules} of={(rule) => rule.id ?? rules.indexOf(rule)} empty="This policy has no rules." columns={[
         { name: 'Rule', show: ({ id }) => id },
         { name: 'Tools', show: ({ tools = [], localTools = [] }) => <div>{tools.length > 0 && joinWords(tools)}{localTools.length > 0 && <p>Local:&nbsp;{joinWords(localTools)}</p>}</div> },
         { name: 'Effect', show: ({ effect, approvers }) => <><StatusBadge small {...EFFECTS[effect]} />{approvers?.length ? <p className="quiet">{formatApprovers(approvers)}</p> : null}</> },
         { name: 'When', show: ({ when }) => (when ? <code>{when}</code> : 'Always') },
-        { name: 'Reason', show: ({ reason }) => reason },
+        { name: 'Reason', show: ({ reason, tell }) => <>{reason}{tell && <p className="quiet">End users may hear: {tell}</p>}</> },
         { name: 'Actions', acts: true, show: (rule) => <>
           <ActionDialog button="Edit …" title="Edit rule" act="Save" fields={ruleFields(rule)} done={setSaved} send={(filled) => savePolicy({ ...policy, rules: rules.map((each) => (each === rule ? { ...rule, ...ruleOf(filled, rule.id) } : each)) })} />
           {rules.length > 1 && <ActionDialog button="Remove …" title="Remove this rule?" act="Remove" stop send={() => savePolicy({ ...policy, rules: rules.filter((each) => each !== rule) })} />}
@@ -53,14 +54,16 @@ function inTurn<T>(replay: () => Promise<T>): Promise<T> {
 }
 
 /** Replays past calls as if the policy were enforced, including calls made before the policy existed. */
-function Shadow({ policy: { name, rules } }: { policy: Policy }) {
+function Shadow({ policy: { name, facts, rules } }: { policy: Policy }) {
   const [shown, show] = useState(INITIAL_ROWS)
   const { data, error } = useQuery({
-    queryKey: ['/v1/policies/replay', name, rules], staleTime: 60_000, retry: false,
-    queryFn: ({ signal }) => inTurn(() => unwrap(gateway.POST('/v1/policies/replay', { body: { policies: [{ name, rules, mode: 'enforce' } as never], runs: 1_000 }, signal }))),
+    queryKey: ['/v1/policies/replay', name, facts, rules], staleTime: 60_000, retry: false,
+    queryFn: ({ signal }) => inTurn(() => unwrap(gateway.POST('/v1/policies/replay', { body: { policies: [{ name, facts, rules, mode: 'enforce' } as never], runs: 1_000 }, signal }))),
   })
   if (!data) return <p role={error ? 'alert' : 'status'} className="quiet">{error?.message ?? 'Replaying past calls …'}</p>
-  const own = data.changed.filter(({ would }) => would.rules?.some((rule) => rule.startsWith(`policy:${name}/`)))
+  // A rule that allows a tool also denies the calls of that tool which no rule allows.
+  const allows = rules.some(({ effect }) => effect === 'allow')
+  const own = data.changed.filter(({ would }) => would.rules?.some((rule) => rule.startsWith(`policy:${name}/`) || (allows && rule === 'policy:default-deny')))
   const decided = (decision = '') => (decision in EFFECTS ? <StatusBadge small {...EFFECTS[decision as keyof typeof EFFECTS]} /> : decision)
   return (
     <>
@@ -77,16 +80,17 @@ function Shadow({ policy: { name, rules } }: { policy: Policy }) {
   )
 }
 
-const OMISSIONS = { shortened: 'The arguments were shortened.', 'not-kept': 'The arguments were not kept.', unreadable: 'The arguments cannot be read.' }
+const OMISSIONS = { shortened: 'The arguments were shortened.', 'not-kept': 'The arguments were not kept.', unreadable: 'The arguments cannot be read.',
+  facts: 'Its facts were not read.', history: 'Its history is not known.', job: 'The earlier calls of its job are not known.', taint: 'What its agent had read is not known.' }
 
 interface SkippedCall { run: string; at: string; tool: string; omitted: keyof typeof OMISSIONS }
 
-/** Lists the local calls on which the replay could not decide. */
+/** Lists the calls on which the replay could not decide. */
 function SkippedCalls({ count, calls }: { count: number; calls: SkippedCall[] }) {
   const [shown, show] = useState(INITIAL_ROWS)
   return (
     <>
-      <Notice><p>The replay skipped {countOf(count, 'local call')} whose arguments were not kept whole. The policy might have changed more calls.</p></Notice>
+      <Notice><p>The replay skipped {countOf(count, 'call')} that it could not judge. The policy might have changed more calls.</p></Notice>
       <Table label="Calls that were not replayed" rows={calls.slice(0, shown)} of={(call) => calls.indexOf(call)} empty="" more={calls.length > shown ? () => show(shown * 5) : undefined} columns={[
         { name: 'Skipped call', show: ({ run, tool }) => <Link to="/runs/$id" params={{ id: run }}>{tool}</Link> },
         { name: 'Time', show: ({ at }) => moment(at) },

@@ -9,7 +9,7 @@ type Rule = Policy['rules'][number]
 
 export const EFFECTS = { allow: { state: 'done', word: 'Allowed' }, ask: { state: 'asks', word: 'Requires approval' }, deny: { state: 'failed', word: 'Denied' } } as const
 
-export const savePolicy = ({ name, description, mode, rules }: Policy) => unwrap(gateway.PUT('/v1/policies/{name}', { params: { path: { name: name! } }, body: { description, mode, rules } }))
+export const savePolicy = ({ name, description, mode, facts, rules }: Policy) => unwrap(gateway.PUT('/v1/policies/{name}', { params: { path: { name: name! } }, body: { description, mode, facts, rules } }))
 
 /** Returns a function that lists the form fields of a rule, with the tools and approvers to choose from. */
 export function useRuleFields(): (rule?: Rule) => Field[] {
@@ -25,9 +25,10 @@ export function useRuleFields(): (rule?: Rule) => Field[] {
     { name: 'effect', needed: true, choices: effects, value: rule?.effect ?? 'ask' },
     { name: 'approvers', ...picker, choices: approvers, value: rule?.approvers?.join('\n'), hint: 'They decide the calls that require approval.' },
     { name: 'reason', value: rule?.reason },
+    { name: 'tell', label: 'Text for end users', value: rule?.tell, hint: 'An agent may pass this on to a customer if the call is not made.' },
   ]
 }
 
 /** An edited rule keeps its ID, because run histories and the audit log refer to it. */
-export const ruleOf = ({ tools, localTools, when, effect, approvers, reason }: FormValues, id = `${effect}-${randomId().slice(0, 4)}`): Rule =>
-  ({ id, tools: splitList(tools!), localTools: localTools ? splitList(localTools) : undefined, effect: effect as Rule['effect'], when: when?.trim() || undefined, approvers: effect === 'ask' ? splitList(approvers!) : undefined, reason: reason?.trim() || undefined })
+export const ruleOf = ({ tools, localTools, when, effect, approvers, reason, tell }: FormValues, id = `${effect}-${randomId().slice(0, 4)}`): Rule =>
+  ({ id, tools: splitList(tools!), localTools: localTools ? splitList(localTools) : undefined, effect: effect as Rule['effect'], when: when?.trim() || undefined, approvers: effect === 'ask' ? splitList(approvers!) : undefined, reason: reason?.trim() || undefined, tell: effect === 'allow' ? undefined : tell?.trim() || undefined })

@@ -119,6 +119,7 @@ export function describeEvent({ type, task, data }: HistoryEvent): { who: string
     case 'tool.requested': return say(`requested a call to ${text('tool')}`, agent(data))
     case 'tool.refused': return say(`was not allowed to call ${text('tool')}. ${sentence(text('why'))}`, agent(data))
     case 'tool.held': return say(parseConsentWait(text('rule')) ? 'put the call on hold until its account is connected' : `put the call on hold. ${sentence(text('why'))}`)
+    case 'tool.judged': return data.facts ? say(`${text('verdict')} the call to ${text('tool')} with these facts: ${listFacts(data.facts as Record<string, object>)}`) : null
     case 'tool.leased': return data.by ? say('executes the call in its own process', who(text('by'))) : say('holds the lease of the call', 'The agent')
     case 'tool.answered': return say(ANSWERS[text('answer')] ?? 'answered the call', data.endUser ? `The end user ${text('endUser')}` : who(text('by')))
     case 'tool.called': return say(`called ${text('target')}${Number(data.attempt) > 1 ? `, attempt ${text('attempt')}` : ''}`)
@@ -148,6 +149,9 @@ export function describeEvent({ type, task, data }: HistoryEvent): { who: string
     default: return null
   }
 }
+
+const listFacts = (byPolicy: Record<string, object>): string =>
+  Object.values(byPolicy).flatMap((values) => Object.entries(values)).map(([path, value]) => `${path} is ${JSON.stringify(value)}`).join(', ')
 
 /** Describes an event about a tool call that the client executes itself. */
 function describeLocalCall(type: string, data: Record<string, unknown>): { who: string; what: string } | null {

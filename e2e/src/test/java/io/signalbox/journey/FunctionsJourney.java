@@ -304,6 +304,25 @@ class FunctionsJourney {
   }
 
   @Test
+  void aFunctionIsExecutedOnlyIfItsFactsPermitIt() throws Exception {
+    MODEL.outside().on("/order", it -> RecordingService.Said.json(200, it.body()));
+    admin
+        .put(
+            "/v1/tools/order-" + name,
+            "{kind: http, description: d, risk: read, config: {method: post, url: '%s/order', body: arguments}}"
+                .formatted(MODEL.outside().url()))
+        .expect(201);
+    put(
+        "policies",
+        "{facts: {order: {tool: order-NAME, arguments: {id: arguments.order}}}, rules: [{effect: deny, localTools: [NAME], when: facts.order.id != 'A1'}]}");
+
+    assertThat(agent("a").think()).hasSize(1);
+    assertThat(new Invocation("a", ORDER, "").complete("paid").asText()).isEqualTo("paid");
+    assertThat(new Invocation("a", "{order: B2}", "").await("failure").path("kind").asText())
+        .isEqualTo("denied");
+  }
+
+  @Test
   void guardrailsAskOnceAboutArgumentsAndCheckResults() throws Exception {
     put(
         "guardrails",

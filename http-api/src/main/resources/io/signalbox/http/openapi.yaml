@@ -4028,7 +4028,7 @@ paths:
                 type: object
                 required: [runs, calls, different, complete, changed]
                 properties:
-                  skipped: {type: integer, description: "The number of local calls that cannot be replayed, because their arguments were not kept whole. Absent if there are none."}
+                  skipped: {type: integer, description: "The number of calls that cannot be judged, because their arguments were not kept whole or their rules need values that were not recorded. Absent if there are none."}
                   skippedCalls:
                     type: array
                     maxItems: 1000
@@ -4040,7 +4040,7 @@ paths:
                         run: {type: string}
                         at: {type: string, format: date-time}
                         tool: {type: string}
-                        omitted: {type: string, enum: [shortened, not-kept, unreadable]}
+                        omitted: {type: string, enum: [shortened, not-kept, unreadable, facts, history, job, taint], description: "What happened to the arguments, or the variable that is not known."}
                   runs: {type: integer}
                   calls: {type: integer}
                   different: {type: integer}
@@ -4094,6 +4094,7 @@ paths:
                 arguments: {type: object}
                 context: {type: object, properties: {agent: {type: string}, workingDirectory: {type: string}, namespace: {type: string}, workflow: {type: string}, labels: {type: object}, time: {type: string, format: date-time}}}
                 history: {type: array, description: "The earlier successful actions of the same end user or principal. `tool` defaults to the simulated tool, and `age` is the time since the action.", items: {type: object, additionalProperties: false, properties: {tool: {type: string}, arguments: {type: object}, age: {type: string, format: duration}}}}
+                facts: {type: object, additionalProperties: true, description: "The result of each fact by its name. No tool is called, and a missing fact counts as a failed lookup."}
                 policies: {type: array, description: Policies that replace stored policies with the same name in this simulation., items: {$ref: "#/components/schemas/Policy"}}
       responses:
         "200":
@@ -5290,6 +5291,7 @@ components:
         approval: {type: string, description: "The ID of its approval, if one was requested."}
         decidedBy: {type: array, items: {type: string}}
         editedArguments: {description: The arguments that an approver put in place of the requested ones.}
+        facts: {type: object, additionalProperties: true, description: "The values of facts that its rules read last, by policy and path."}
         child: {type: string, description: The ID of the child run.}
         call: {type: string, description: "In a search, the model call of the thread that asked for it."}
         run: {type: string, description: "In a search, the run of that model call."}
@@ -5623,6 +5625,16 @@ components:
         description: {type: string}
         mode: {enum: [enforce, shadow]}
         version: {type: string}
+        facts:
+          type: object
+          maxProperties: 4
+          description: Calls of read-only tools, by name. A condition reads a result as `facts.NAME`.
+          additionalProperties:
+            type: object
+            required: [tool]
+            properties:
+              tool: {type: string}
+              arguments: {type: object, additionalProperties: {type: string}, description: "A CEL expression over `arguments`, `principal` and `tool` for each argument."}
         rules:
           type: array
           items: {$ref: "#/components/schemas/PolicyRule"}
@@ -5635,9 +5647,10 @@ components:
         tools: {type: array, items: {type: string}, description: "Patterns of the names of gateway tools. A rule needs `tools`, `localTools` or both."}
         localTools: {type: array, items: {type: string}, description: "Patterns of the names of tools that clients execute themselves, such as `Bash`. Case is ignored."}
         approval: {$ref: "#/components/schemas/ApprovalPolicy", description: "How approval is requested, for a rule that asks about `localTools` alone. Such an approval expires after 24 hours by default."}
-        when: {type: string, description: "A CEL condition over `principal`, `agent`, `run`, `tool`, `arguments`, `shell`, `edit`, `usage` and `time`."}
+        when: {type: string, description: "A CEL condition over `principal`, `agent`, `run`, `tool`, `arguments`, `shell`, `edit`, `usage`, `time` and `facts`."}
         approvers: {type: array, items: {type: string}}
         reason: {type: string}
+        tell: {type: string, description: "A reason that end users may hear if the rule denies a call or its approval is not given. It reaches the model even under a browser token."}
     StoredPolicy:
       description: A policy as the gateway returns it. Every rule has `tools`, which may be empty.
       allOf:

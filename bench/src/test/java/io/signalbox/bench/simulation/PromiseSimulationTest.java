@@ -63,6 +63,8 @@ final class PromiseSimulationTest {
           "vote refused as expired",
           "write queued by write-order-wait",
           "steered call confirmed",
+          "fact changed during a wait for approval",
+          "call denied by a fact",
           "demote accepted",
           "revise accepted",
           "outsider vote refused",

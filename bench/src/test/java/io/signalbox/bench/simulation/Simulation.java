@@ -38,7 +38,7 @@ record Simulation(History history, Set<SimulatedFault> faults) {
   private static final int TAINT_ONE_IN = 4;
 
   /** Histories without a theme get as many seeds as this many themes. */
-  private static final int PLAIN_SHARES = 5;
+  private static final int PLAIN_SHARES = 4;
 
   /**
    * What a simulation found.

@@ -1,5 +1,6 @@
 package io.signalbox.bench.simulation;
 
+import com.google.common.collect.Streams;
 import io.signalbox.bench.promise.Evidence;
 import io.signalbox.bench.promise.Evidence.Reply;
 import io.signalbox.bench.promise.History;
@@ -33,9 +34,10 @@ interface Theme {
                   new SteeringTheme(),
                   new PermissionTheme(),
                   new PermissionTheme()),
-              Stream.concat(
+              Streams.concat(
                   Stream.generate(DecisionTheme::new).limit(13),
-                  Stream.generate(RepairTheme::new).limit(3)))
+                  Stream.generate(RepairTheme::new).limit(3),
+                  Stream.of(new FactTheme())))
           .toList();
 
   /** Returns the history to play, which may keep, change or replace the plain one of its seed. */

@@ -6,19 +6,47 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.signalbox.protocol.LowerCaseEnum;
 import io.signalbox.protocol.approval.ApprovalPolicy;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * A set of rules for tool calls. Deny overrides ask, and ask overrides allow. If any rule allows a
  * tool, calls of that tool that no rule allows are denied.
  *
  * @param mode {@code enforce}, or {@code shadow} to record decisions without enforcing them
+ * @param facts the reads whose results the conditions may use, by name; format level 12
  */
-public record Policy(String name, String description, String mode, List<Rule> rules) {
+public record Policy(
+    String name,
+    String description,
+    String mode,
+    List<Rule> rules,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        Map<String, Fact> facts) {
+  @JsonCreator
   public Policy {
     rules = List.copyOf(rules);
+    facts = Collections.unmodifiableMap(new TreeMap<>(facts));
+  }
+
+  /** Creates a policy without facts. */
+  public Policy(String name, String description, String mode, List<Rule> rules) {
+    this(name, description, mode, rules, Map.of());
+  }
+
+  /**
+   * A call of a read-only tool that the gateway makes before it decides another call.
+   *
+   * @param arguments a CEL expression for each of the tool's arguments
+   */
+  public record Fact(String tool, Map<String, String> arguments) {
+    public Fact {
+      arguments = Collections.unmodifiableMap(new TreeMap<>(arguments));
+    }
   }
 
   /** Returns whether the policy is enforced and not in shadow mode. */
@@ -52,6 +80,7 @@ public record Policy(String name, String description, String mode, List<Rule> ru
    * @param approval how the approval of a local call is requested
    * @param when a CEL condition; without one the rule always applies
    * @param approvers the approvers for {@code ask}
+   * @param tell the reason that an end user may hear if the rule stops a call
    */
   public record Rule(
       String id,
@@ -62,12 +91,26 @@ public record Policy(String name, String description, String mode, List<Rule> ru
       Optional<String> reason,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
           List<String> localTools,
-      Optional<ApprovalPolicy> approval) {
+      Optional<ApprovalPolicy> approval,
+      Optional<String> tell) {
     @JsonCreator
     public Rule {
       tools = List.copyOf(tools);
       approvers = List.copyOf(approvers);
       localTools = List.copyOf(localTools);
+    }
+
+    /** Creates a rule that has no text for end users. */
+    public Rule(
+        String id,
+        Effect effect,
+        List<String> tools,
+        Optional<String> when,
+        List<String> approvers,
+        Optional<String> reason,
+        List<String> localTools,
+        Optional<ApprovalPolicy> approval) {
+      this(id, effect, tools, when, approvers, reason, localTools, approval, Optional.empty());
     }
   }
 }

@@ -19,6 +19,7 @@ import java.util.Set;
  *     that a node of an earlier version does not answer for a gateway tool
  * @param workingDirectory the working directory of that client
  * @param team the team that pays; if absent, it is the one that would pay for a request
+ * @param facts the value of each fact by its name; no tool is called
  */
 public record PolicySimulation(
     String principal,
@@ -36,7 +37,8 @@ public record PolicySimulation(
     Optional<String> workingDirectory,
     Optional<String> team,
     Optional<String> endUser,
-    List<EarlierAction> history) {
+    List<EarlierAction> history,
+    JsonNode facts) {
   /** A successful action of the same end user or principal, this long before the call. */
   public record EarlierAction(String tool, JsonNode arguments, Duration age) {}
 

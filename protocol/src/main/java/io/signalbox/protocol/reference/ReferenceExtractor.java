@@ -81,7 +81,10 @@ public final class ReferenceExtractor {
         found.tools(root.at("tools"), Relation.SELECTS);
         found.needs(ResourceId.CHANNEL, root.at("warn").at("channels"));
       }
-      case "policy" -> root.at("rules").each().forEach(this::policyRule);
+      case "policy" -> {
+        root.at("rules").each().forEach(this::policyRule);
+        root.at("facts").each().forEach(it -> found.tools(it.at("tool"), Relation.NEEDS));
+      }
       case StandingGrant.KIND -> {
         if (root.at("localTool").text().isEmpty()) {
           found.tools(root.at("tool"), Relation.NEEDS);

@@ -150,6 +150,13 @@ public final class ApprovalText {
               ? outline(arguments.get(), "")
               : json(arguments.get()));
     }
+    details
+        .path(ApprovalView.FACTS_FIELD)
+        .valueStream()
+        .flatMap(JsonNode::propertyStream)
+        .map(it -> oneLine("Fact " + it.getKey() + ": " + inline(it.getValue())))
+        .distinct()
+        .forEach(text::add);
     Optional.ofNullable(details.get(ApprovalView.ARGUMENT_ERRORS_FIELD))
         .ifPresent(
             it ->

@@ -65,6 +65,9 @@ public record ApprovalView(
   /** The field of a call's details that has the last editor and the replaced arguments. */
   public static final String LAST_EDIT_FIELD = "lastEdit";
 
+  /** The field of the details that has the values of facts, by policy and path. */
+  public static final String FACTS_FIELD = "facts";
+
   /** The field of a write's details that says that its workflow is retrying the task. */
   public static final String RETRIED_FIELD = "retried";
 

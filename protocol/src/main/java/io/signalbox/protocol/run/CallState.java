@@ -205,7 +205,7 @@ public enum CallState {
                 case CONFIRMATION -> Trigger.ASK;
                 case CLIENT -> Trigger.HAND_OVER;
                 case UNKNOWN_OUTCOME -> Trigger.DOUBT;
-                case FREEZE, LIMIT, SERVICE, CONSENT, CALLER, JOB_EVIDENCE, ORDER, REPLAY ->
+                case FREEZE, LIMIT, SERVICE, CONSENT, CALLER, JOB_EVIDENCE, ORDER, FACTS, REPLAY ->
                     Trigger.HOLD;
               };
           case RunEvent.CallDispatched _ -> Trigger.SEND;

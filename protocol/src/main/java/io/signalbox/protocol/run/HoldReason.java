@@ -16,6 +16,9 @@ public sealed interface HoldReason {
   /** Replaces {@link #ORDER_RULE} once an earlier write waits, for example for an approval. */
   String ORDER_WAIT_RULE = "write-order-wait";
 
+  /** The rule that holds a call while its facts are read. Format level 12. */
+  String FACTS_RULE = "facts";
+
   /** The rule and kind of the wait of a permitted action for a process that executes it. */
   String CALLER_RULE = "caller";
 
@@ -60,6 +63,8 @@ public sealed interface HoldReason {
     JOB_EVIDENCE,
     /** An earlier write of the same model reply has not ended. */
     ORDER,
+    /** The facts that its rules need are being read. */
+    FACTS,
     /** A replay repeats a recorded wait. */
     REPLAY;
 
@@ -88,6 +93,7 @@ public sealed interface HoldReason {
       case RunEvent.CallHeld.CLIENT_RULE -> Delay.CLIENT;
       case CALLER_RULE -> Delay.CALLER;
       case SERVICE_RULE -> Delay.SERVICE;
+      case FACTS_RULE -> Delay.FACTS;
       case ORDER_RULE, ORDER_WAIT_RULE -> Delay.ORDER;
       case RunEvent.CallHeld.UNKNOWN_OUTCOME_RULE -> Delay.UNKNOWN_OUTCOME;
       case String it when it.startsWith(RunEvent.CallHeld.CONNECTION_KIND + ":") -> Delay.CONSENT;

@@ -418,6 +418,7 @@ public sealed interface RunEvent {
    * @param arguments the arguments of a refused workflow task, which no other event records
    * @param local present for a local call, which has this event if it is allowed, and for its
    *     result, whose verdict is {@code reported}; {@code id} is then the call's own number
+   * @param facts the values that the rules have read, by policy and path; format level 12
    */
   record CallJudged(
       long id,
@@ -427,15 +428,30 @@ public sealed interface RunEvent {
       String rule,
       List<String> notes,
       Optional<JsonNode> arguments,
-      Optional<LocalCallFacts> local)
+      Optional<LocalCallFacts> local,
+      Optional<JsonNode> facts)
       implements RunEvent {
+    @JsonCreator
     public CallJudged {
       notes = List.copyOf(notes);
     }
 
+    /** Creates a decision that has read no facts. */
+    public CallJudged(
+        long id,
+        String task,
+        String tool,
+        String verdict,
+        String rule,
+        List<String> notes,
+        Optional<JsonNode> arguments,
+        Optional<LocalCallFacts> local) {
+      this(id, task, tool, verdict, rule, notes, arguments, local, Optional.empty());
+    }
+
     /** Returns a copy with other notes. */
     public CallJudged withNotes(List<String> others) {
-      return new CallJudged(id, task, tool, verdict, rule, others, arguments, local);
+      return new CallJudged(id, task, tool, verdict, rule, others, arguments, local, facts);
     }
   }
 
@@ -831,7 +847,8 @@ public sealed interface RunEvent {
    *     not depend on time
    * @param granted for a tool call that was never sent, the rules whose approval it already has
    * @param cleared as in {@link CallDispatched}
-   * @param approvals in a wait for confirmation, the approvals that the call needs afterwards
+   * @param approvals in a wait for confirmation or before its facts are read, the approvals that
+   *     the call needs afterwards
    */
   record CallHeld(
       long id,
@@ -882,7 +899,7 @@ public sealed interface RunEvent {
       return switch (HoldReason.of(rule, until)) {
         case CONFIRMATION, CLIENT, CALLER -> rule;
         case CONSENT -> CONNECTION_KIND;
-        case UNKNOWN_OUTCOME, SERVICE, JOB_EVIDENCE, ORDER, REPLAY -> "timer";
+        case UNKNOWN_OUTCOME, SERVICE, JOB_EVIDENCE, ORDER, FACTS, REPLAY -> "timer";
         case LIMIT -> "quota";
         case FREEZE -> "freeze";
       };

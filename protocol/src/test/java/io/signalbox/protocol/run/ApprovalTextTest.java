@@ -20,6 +20,16 @@ class ApprovalTextTest {
   }
 
   @Test
+  void theFactsThatTheRulesReadFollowTheArgumentsOnOneLineEach() {
+    ObjectNode details = Json.object();
+    details.withObject("/facts/shop").put("order.dollars", 200).put("order.note", "a\nb");
+
+    assertThat(ApprovalText.of(Optional.of(Json.object().put("id", 4)), details, true).lines())
+        .hasSize(3)
+        .startsWith("Id: 4", "Fact order.dollars: 200");
+  }
+
+  @Test
   void earlierDecisionsFollowTheArguments() throws Exception {
     var details =
         Json.MAPPER.readTree(

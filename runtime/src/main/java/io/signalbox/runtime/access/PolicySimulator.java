@@ -33,6 +33,7 @@ import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.policy.condition.ActionHistory;
+import io.signalbox.runtime.policy.condition.CallFacts;
 import io.signalbox.runtime.policy.condition.CompiledPolicy;
 import io.signalbox.runtime.policy.condition.PolicySet;
 import io.signalbox.runtime.policy.condition.RuleEvaluation;
@@ -168,7 +169,9 @@ record PolicySimulator(
     var requester = PolicyRequest.Requester.of(call.agent());
     String tool = call.localTool().orElse(call.tool());
     Instant at = call.at().orElse(now);
-    var request = new PolicyRequest(rules, requester, run, tool, call.arguments(), granted, at);
+    var request =
+        new PolicyRequest(rules, requester, run, tool, call.arguments(), granted, at)
+            .withFacts(new CallFacts.Given(call.facts()));
     return call.localTool()
         .map(name -> LocalToolCall.parse("", name, call.arguments().toString()))
         .map(it -> new LocalTarget(it.withWorkingDirectory(call.workingDirectory()), false))
@@ -223,7 +226,8 @@ record PolicySimulator(
     for (int i = 0; i < candidates.size(); i++) {
       Policy it = candidates.get(i);
       CompiledPolicy.CompileResult compiled =
-          CompiledPolicy.compile(new Policy(it.name(), it.description(), "enforce", it.rules()));
+          CompiledPolicy.compile(
+              new Policy(it.name(), it.description(), "enforce", it.rules(), it.facts()));
       String pointer = "/policies/" + i;
       compiled
           .errors()

@@ -41,6 +41,7 @@ import io.signalbox.runtime.crew.CrewDependency;
 import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.definition.ToolDigests;
 import io.signalbox.runtime.policy.condition.CompiledPolicy;
+import io.signalbox.runtime.policy.condition.LookupRule;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Database.Work;
 import io.signalbox.runtime.storage.OwnerTable;
@@ -49,6 +50,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -315,8 +317,25 @@ record CatalogClient(
 
   @Override
   public CompletionStage<Saved> putPolicy(String tenant, Policy rules) {
-    return putIfValid(
-        tenant, "policy", rules.name(), rules, it -> CompiledPolicy.compile(it).errors());
+    return putIfValid(tenant, "policy", rules.name(), rules, it -> validate(tenant, it));
+  }
+
+  private List<ValidationError> validate(String tenant, Policy policy) {
+    List<ValidationError> errors = new ArrayList<>(CompiledPolicy.compile(policy).errors());
+    policy
+        .facts()
+        .forEach(
+            (name, fact) ->
+                Blocking.join(node.tenantRules().loadLatest(tenant))
+                    .tool(fact.tool())
+                    .flatMap(LookupRule::findObstacle)
+                    .ifPresent(
+                        it ->
+                            errors.add(
+                                new ValidationError(
+                                    "/facts/" + name + "/tool",
+                                    "cannot supply a fact, because " + it))));
+    return errors;
   }
 
   @Override

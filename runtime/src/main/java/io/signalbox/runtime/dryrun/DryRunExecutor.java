@@ -37,6 +37,7 @@ import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.ListenEventApplier;
+import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
 import io.signalbox.runtime.view.HistoryEventMapper;
@@ -199,6 +200,7 @@ public final class DryRunExecutor {
     private final Map<String, ExternalRequest> firstRequests = new LinkedHashMap<>();
     private final Map<String, Long> firstListeners = new HashMap<>();
     private final Set<Long> unanswered = new HashSet<>();
+    private final Set<Long> lookups = new HashSet<>();
     private final Set<String> refusals = new LinkedHashSet<>();
 
     /** The kinds of answer that each stub has given, by its index. */
@@ -230,6 +232,10 @@ public final class DryRunExecutor {
     /** Returns the stubbed responses to an event. */
     List<? extends RunInput> respond(RunEvent event) {
       return switch (event) {
+        case RunEvent.ToolRequested it when it.session().equals(PlanningCalls.FACT_SESSION) -> {
+          lookups.add(it.id());
+          yield List.of();
+        }
         case RunEvent.CallDispatched it -> call(it);
         case RunEvent.ApprovalRequested it -> votes(it);
         case RunEvent.ListenStarted it -> events(it);
@@ -242,13 +248,15 @@ public final class DryRunExecutor {
     }
 
     private List<RunInput.Performed> call(RunEvent.CallDispatched call) {
+      // The stub of a fact has the name of its tool.
+      String task = lookups.contains(call.id()) ? call.target() : call.task();
       Optional<TaskStub> stub =
-          next(call.task(), "result", it -> it.result().isPresent() || it.status().isPresent());
+          next(task, "result", it -> it.result().isPresent() || it.status().isPresent());
       Optional<Outcome> outcome = checkArguments(call).or(() -> stub.map(StubResponder::outcome));
       recordRequest(
           call.id(),
           new ExternalRequest(
-              call.task(), "result", call.target(), call.arguments(), outcome.isPresent()));
+              task, "result", call.target(), call.arguments(), outcome.isPresent()));
       return outcome.map(it -> new RunInput.Performed(call.key(), call.attempt(), it)).stream()
           .toList();
     }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.policy;
 
+import com.google.common.collect.Maps;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Teams;
@@ -8,16 +9,20 @@ import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.policy.Policy.Effect;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.policy.condition.CallFacts;
+import io.signalbox.runtime.policy.condition.LookupRule;
 import io.signalbox.runtime.policy.condition.PolicySet;
 import io.signalbox.runtime.policy.condition.RuleEvaluation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Decides whether a tool call may be made. Every tool call of every run passes through the same
@@ -57,6 +62,9 @@ public final class PolicyEngine {
   private static final List<PolicyCheck> TASK_CHECKS =
       List.of(new ToolVisibilityCheck(), new PolicyRulesCheck());
 
+  private static final List<PolicyCheck> FACT_CHECKS =
+      List.of(new FactToolCheck(), new QuarantineCheck(), new ReservationCheck());
+
   private PolicyEngine() {}
 
   /** Returns the decision on one call. */
@@ -92,6 +100,56 @@ public final class PolicyEngine {
   private static List<RuleEvaluation> findings(PolicyRequest request, String namespace) {
     var policies = request.rules().accessRules().policies();
     return policies.evaluate(request::isNamedBy, () -> PolicyVariables.of(request, namespace));
+  }
+
+  /** Returns the lookups of the facts that the call's rules read. */
+  public static List<CallFacts.Lookup> lookups(PolicyRequest request) {
+    String namespace = request.run().workflow().namespace();
+    return request
+        .rules()
+        .accessRules()
+        .policies()
+        .lookups(request::isNamedBy, () -> PolicyVariables.of(request, namespace));
+  }
+
+  /**
+   * Decides the lookup of a fact. It has the rights of the policy's author, and no policy applies
+   * to it, so a read can guard itself.
+   */
+  public static PolicyDecision decideFactLookup(PolicyRequest request) {
+    return decide(request, FACT_CHECKS);
+  }
+
+  /**
+   * Returns a variable that the decision depends on although it is not known. Facts count if the
+   * request lacks them.
+   *
+   * @param unknown the other variables whose values in the request are not those of the real call
+   */
+  public static Optional<String> findUnknownInput(PolicyRequest request, Set<String> unknown) {
+    var policies = request.rules().accessRules().policies();
+    List<RuleEvaluation> enforced =
+        Stream.concat(
+                Stream.of(request.run().workflow().namespace()), request.run().ancestors().stream())
+            .flatMap(
+                namespace ->
+                    policies
+                        .evaluate(
+                            request::isNamedBy,
+                            () ->
+                                Maps.filterKeys(
+                                    PolicyVariables.of(request, namespace),
+                                    it -> !unknown.contains(it)))
+                        .stream())
+            .filter(RuleEvaluation::enforced)
+            .toList();
+    boolean isDenied =
+        enforced.stream()
+            .anyMatch(
+                it -> it.applies() && it.unknown().isEmpty() && it.rule().effect() == Effect.DENY);
+    return isDenied
+        ? Optional.empty()
+        : enforced.stream().flatMap(it -> it.unknown().stream()).sorted().findFirst();
   }
 
   static PolicyDecision decide(PolicyRequest request, List<PolicyCheck> checks) {
@@ -402,6 +460,31 @@ public final class PolicyEngine {
           .flatMap(it -> request.rules().credentials().findExcluding(it.name(), it.config()))
           .<PolicyCheckResult>map(it -> new PolicyCheckResult.Refuse(it.rule(), it.describe()))
           .orElse(PolicyCheckResult.NONE);
+    }
+  }
+
+  /** Allows a tool that can answer at once and without an effect. */
+  private static final class FactToolCheck implements PolicyCheck {
+    private static final String RULE = "policy-fact";
+
+    @Override
+    public PolicyCheckResult evaluate(PolicyRequest request) {
+      return request
+          .definition()
+          .map(LookupRule::findObstacle)
+          .orElse(Optional.of("it does not exist"))
+          .or(
+              () ->
+                  request
+                      .rules()
+                      .limits()
+                      .findFreeze(Freeze.TOOL, request.tool())
+                      .map(_ -> "it is frozen"))
+          .<PolicyCheckResult>map(
+              it ->
+                  new PolicyCheckResult.Refuse(
+                      RULE, "the tool " + request.tool() + " cannot supply a fact, because " + it))
+          .orElse(new PolicyCheckResult.Allow(RULE));
     }
   }
 }

@@ -14,6 +14,7 @@ import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.policy.condition.ActionHistory;
+import io.signalbox.runtime.policy.condition.CallFacts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ import java.util.function.Consumer;
  * @param local present if the client executes the call itself
  * @param evidence present if an agent outside the gateway requested the call, or if plans apply
  * @param history the earlier actions that the call's tool and rules need
+ * @param facts the results of the reads that the call's rules name
  */
 public record PolicyRequest(
     TenantRules rules,
@@ -47,7 +49,8 @@ public record PolicyRequest(
     List<JsonNode> earlierCalls,
     Optional<LocalTarget> local,
     Optional<TaintEvidence> evidence,
-    ActionHistory history) {
+    ActionHistory history,
+    CallFacts facts) {
   public PolicyRequest {
     granted = Set.copyOf(granted);
     earlierCalls = List.copyOf(earlierCalls);
@@ -93,6 +96,11 @@ public record PolicyRequest(
     return copy(it -> it.history = actions);
   }
 
+  /** Returns a copy with the given facts. */
+  public PolicyRequest withFacts(CallFacts known) {
+    return copy(it -> it.facts = known);
+  }
+
   /** Returns a copy with the given earlier calls. */
   public PolicyRequest withEarlierCalls(List<JsonNode> calls) {
     return copy(it -> it.earlierCalls = calls);
@@ -126,7 +134,8 @@ public record PolicyRequest(
         List.of(),
         Optional.empty(),
         Optional.empty(),
-        ActionHistory.UNKNOWN);
+        ActionHistory.UNKNOWN,
+        CallFacts.UNREAD);
   }
 
   /** The source of the request. */
@@ -245,7 +254,8 @@ public record PolicyRequest(
         it.earlierCalls,
         it.local,
         it.evidence,
-        it.history);
+        it.history,
+        it.facts);
   }
 
   /** The components that a copy may replace. */
@@ -257,5 +267,6 @@ public record PolicyRequest(
     Optional<LocalTarget> local = local();
     Optional<TaintEvidence> evidence = evidence();
     ActionHistory history = history();
+    CallFacts facts = facts();
   }
 }

@@ -7,6 +7,7 @@ import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.condition.CallAmount;
+import io.signalbox.runtime.policy.condition.CallFacts;
 import io.signalbox.runtime.policy.condition.CelValues;
 import java.time.Instant;
 import java.util.AbstractMap;
@@ -40,6 +41,7 @@ final class PolicyVariables {
     var earlier = request.earlierCalls().stream().map(CelValues::of).toList();
     variables.put("job", Map.of("changed", !request.earlierCalls().isEmpty(), "earlier", earlier));
     variables.put("history", request.history());
+    variables.put(CallFacts.NAME, request.facts());
     variables.put("taint", new TaintVariables(request));
     var directory = request.local().flatMap(it -> it.call().workingDirectory());
     LocalCallViews views = LocalCallViews.of(request.tool(), request.arguments(), directory);

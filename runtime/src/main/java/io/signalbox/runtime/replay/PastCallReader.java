@@ -1,14 +1,18 @@
 package io.signalbox.runtime.replay;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.local.LocalCallFacts;
+import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.runtime.policy.PolicyRequest;
+import io.signalbox.runtime.policy.condition.CallFacts;
 import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.PlanningCalls;
@@ -16,6 +20,7 @@ import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +32,9 @@ final class PastCallReader {
   private final String run;
   private final Map<Long, Call> calls = new LinkedHashMap<>();
   private final Map<Long, String> decidingRules = new LinkedHashMap<>();
+  private final Map<Long, RunEvent.ToolRequested> lookups = new HashMap<>();
+  private final ListMultimap<Long, CallFacts.Result> results = ArrayListMultimap.create();
+  private final Map<Long, CallFacts> facts = new HashMap<>();
   private RunState state = RunState.UNSTARTED;
 
   /** The rule that the previous event answered with a standing grant. */
@@ -42,6 +50,7 @@ final class PastCallReader {
    * @param decision {@code allow}, {@code ask} or {@code deny}
    * @param rules the journalled rules that led to the decision
    * @param start the start of the run, which names the client tools of its message
+   * @param facts the facts that were read for that decision
    */
   record Call(
       PolicyRequest.Run run,
@@ -54,7 +63,8 @@ final class PastCallReader {
       List<String> rules,
       Optional<LocalCallFacts> local,
       Optional<Requester> requester,
-      Optional<RunStartInfo> start) {
+      Optional<RunStartInfo> start,
+      CallFacts facts) {
 
     /** Returns why the journal lacks the whole arguments, if it does. */
     Optional<String> omitted() {
@@ -63,12 +73,23 @@ final class PastCallReader {
 
     Call withDecision(String newDecision, List<String> newRules) {
       return new Call(
-          run, task, agent, tool, arguments, at, newDecision, newRules, local, requester, start);
+          run,
+          task,
+          agent,
+          tool,
+          arguments,
+          at,
+          newDecision,
+          newRules,
+          local,
+          requester,
+          start,
+          facts);
     }
 
     /** Rules name an action as they name any local tool. */
     Call asAction() {
-      var facts =
+      var function =
           new LocalCallFacts(
               "",
               0,
@@ -87,19 +108,31 @@ final class PastCallReader {
           at,
           decision,
           rules,
-          Optional.of(facts),
+          Optional.of(function),
           requester,
-          start);
+          start,
+          facts);
     }
 
     Call withRequester(Requester known) {
       return new Call(
-          run, task, agent, tool, arguments, at, decision, rules, local, Optional.of(known), start);
+          run,
+          task,
+          agent,
+          tool,
+          arguments,
+          at,
+          decision,
+          rules,
+          local,
+          Optional.of(known),
+          start,
+          facts);
     }
 
-    Call withStart(Optional<RunStartInfo> known) {
+    Call with(Optional<RunStartInfo> known, CallFacts read) {
       return new Call(
-          run, task, agent, tool, arguments, at, decision, rules, local, requester, known);
+          run, task, agent, tool, arguments, at, decision, rules, local, requester, known, read);
     }
   }
 
@@ -124,7 +157,8 @@ final class PastCallReader {
           rules,
           Optional.empty(),
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          CallFacts.UNREAD);
     }
   }
 
@@ -147,7 +181,14 @@ final class PastCallReader {
         reader.readRequesters(batch, before);
       }
     }
-    return reader.calls.values().stream().map(it -> it.withStart(reader.state.begun())).toList();
+    return reader.calls.entrySet().stream()
+        .map(
+            it ->
+                it.getValue()
+                    .with(
+                        reader.state.begun(),
+                        reader.facts.getOrDefault(it.getKey(), CallFacts.UNREAD)))
+        .toList();
   }
 
   private void readRequesters(RunEventBatch batch, RunState start) {
@@ -176,11 +217,10 @@ final class PastCallReader {
             .below(start.ancestorNamespaces());
     Moment moment = new Moment(runInfo, batch.at());
     for (RunEvent event : batch.facts()) {
-      if (readLocal(event, runInfo, batch.at())) {
+      if (readLookup(event) || readLocal(event, runInfo, batch.at())) {
         continue;
       }
-      if (event instanceof RunEvent.ToolRequested it
-          && !PlanningCalls.isPlanning(it.session(), it.tool(), it.callId())) {
+      if (event instanceof RunEvent.ToolRequested it) {
         String agent = it.session().agent();
         List<String> rules = List.of(it.rule());
         calls.put(
@@ -206,6 +246,24 @@ final class PastCallReader {
             it.id(), moment.call(it.task(), "", name, it.arguments(), "allow", rules));
       }
     }
+  }
+
+  /** Collects the results for each call, and returns whether the event is about a lookup. */
+  private boolean readLookup(RunEvent event) {
+    if (event instanceof RunEvent.ToolRequested it
+        && PlanningCalls.isPlanning(it.session(), it.tool(), it.callId())) {
+      lookups.put(it.id(), it);
+    } else if (event instanceof RunEvent.CallHeld it) {
+      results.removeAll(it.id());
+    }
+    Optional<RunEvent.ToolRequested> lookup = CallTimeline.callId(event).map(lookups::get);
+    if (lookup.isPresent() && event instanceof RunEvent.CallSettled settled) {
+      CallFacts.Result.of(
+              new CallFacts.Lookup(lookup.get().tool(), lookup.get().arguments()),
+              settled.outcome())
+          .ifPresent(it -> results.put(lookup.get().parent(), it));
+    }
+    return lookup.isPresent();
   }
 
   /** Reads the first decision on a local call, and returns whether the event is about one. */
@@ -238,7 +296,8 @@ final class PastCallReader {
         List.of(grantedRule.orElse(event.rule())),
         Optional.of(event.facts()),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        CallFacts.UNREAD);
   }
 
   private record LocalEvent(
@@ -281,6 +340,17 @@ final class PastCallReader {
    */
   private void readDecision(RunEvent.CallJudged it, Moment moment, RunStartInfo startInfo) {
     decidingRules.putIfAbsent(it.id(), it.rule());
+    if (it.facts().isPresent() && !facts.containsKey(it.id())) {
+      facts.put(it.id(), new CallFacts.Read(results.removeAll(it.id())));
+      if (it.verdict().equals("refused")) {
+        calls.computeIfPresent(
+            it.id(),
+            (_, call) ->
+                call.decision().equals("allow")
+                    ? call.withDecision("deny", List.of(it.rule()))
+                    : call);
+      }
+    }
     boolean direct = startInfo.isBuiltIn("call-tool");
     Optional<JsonNode> arguments =
         it.arguments()

@@ -19,6 +19,7 @@ import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.policy.condition.ActionHistory;
+import io.signalbox.runtime.policy.condition.CallFacts;
 import io.signalbox.runtime.run.interpreter.agent.AgentTaskPlans;
 import io.signalbox.runtime.run.interpreter.agent.SenderTools;
 import io.signalbox.runtime.storage.Sql;
@@ -65,7 +66,8 @@ public final class PolicyReplayer {
       truncatedRuns += readJournal(keys, connection, new RunId(tenant, run), batches) ? 0 : 1;
       for (PastCallReader.Call call :
           PastCallReader.of(run, batches, !request.taintRules().isEmpty())) {
-        if (call.omitted().isPresent()) {
+        var verdict = PolicyDecisionDiff.judge(call, rules, request.taintRules());
+        if (verdict.omitted().isPresent()) {
           skipped++;
           if (skippedCalls.size() < MAX_DIFFERENCES) {
             skippedCalls
@@ -73,12 +75,12 @@ public final class PolicyReplayer {
                 .put("run", run)
                 .put("at", call.at().toString())
                 .put("tool", call.tool())
-                .put("omitted", call.omitted().get());
+                .put("omitted", verdict.omitted().get());
           }
           continue;
         }
         calls++;
-        var difference = PolicyDecisionDiff.difference(call, rules, request.taintRules());
+        var difference = verdict.difference();
         different += difference.isPresent() ? 1 : 0;
         if (changed.size() < MAX_DIFFERENCES) {
           difference.ifPresent(changed::add);
@@ -138,21 +140,27 @@ public final class PolicyReplayer {
   }
 
   /**
-   * Evaluates one past call under the current rules. The content that an agent had read and the
-   * history are no longer known. A call therefore stays held or refused if either caused that, or
-   * any other rule that is neither a policy nor a permission. All methods are pure.
+   * Evaluates one past call under the current rules, with the facts that were read for it. The
+   * history and the content that an agent had read are no longer known, so a call whose rules
+   * depend on them is skipped. A call stays held or refused if a rule caused that which is neither
+   * a policy nor a permission. All methods are pure.
    */
   private static final class PolicyDecisionDiff {
     private static final List<String> STRICTNESS = List.of("allow", "ask", "deny");
 
+    /** The difference if the decision would change, or the reason why that is not known. */
+    record Verdict(Optional<ObjectNode> difference, Optional<String> omitted) {}
+
     /**
-     * Returns the difference, if the decision would change.
+     * Judges a call.
      *
      * @param tried the rules with standing plans, whose calls are judged with what the agent had
      *     read
      */
-    static Optional<ObjectNode> difference(
-        PastCallReader.Call call, TenantRules rules, List<TaintRule> tried) {
+    static Verdict judge(PastCallReader.Call call, TenantRules rules, List<TaintRule> tried) {
+      if (call.omitted().isPresent()) {
+        return new Verdict(Optional.empty(), call.omitted());
+      }
       String agent = call.agent().orElse("");
       var applied =
           call.start().map(it -> SenderTools.rulesFor(rules, it, agent, call.tool())).orElse(rules);
@@ -165,17 +173,48 @@ public final class PolicyReplayer {
                   call.arguments(),
                   Set.of(),
                   call.at())
-              .withHistory(ActionHistory.RECORDED)
+              .withFacts(call.facts())
               .asTaskCall();
       Optional<PolicyRequest> planned =
           call.requester()
               .flatMap(
                   it -> new AgentTaskPlans(rules, it.state(), it.agent()).replay(request, tried));
       var local = call.local().map(it -> request.asLocal(target(call, it, rules)));
-      PolicyDecision verdict = PolicyEngine.decide(local.or(() -> planned).orElse(request));
+      PolicyRequest question = local.or(() -> planned).orElse(request);
+      Optional<String> unknown =
+          PolicyEngine.findUnknownInput(question, unknownVariables(call, question));
+      if (unknown.isEmpty()) {
+        return new Verdict(difference(call, PolicyEngine.decide(question), planned), unknown);
+      }
+
+      // The other rules may restrict the call, whatever the unknown values were.
+      PolicyDecision mildest =
+          PolicyEngine.decide(
+              question.withHistory(ActionHistory.RECORDED).withFacts(CallFacts.DEFERRED));
+      return isWeaker(call.decision(), mildest.effect())
+          ? new Verdict(difference(call, mildest, planned), Optional.empty())
+          : new Verdict(Optional.empty(), unknown);
+    }
+
+    /** A workflow's own call has read nothing and repeats no call of a job. */
+    private static Set<String> unknownVariables(PastCallReader.Call call, PolicyRequest request) {
+      boolean isOfAgent =
+          call.agent().isPresent()
+              || call.local().isPresent()
+              || call.start().filter(it -> it.isBuiltIn(JobRequest.JOB)).isPresent();
+      if (!isOfAgent) {
+        return Set.of("history");
+      }
+      return request.taintContext().isPresent()
+          ? Set.of("history", "job")
+          : Set.of("history", "job", "taint");
+    }
+
+    private static Optional<ObjectNode> difference(
+        PastCallReader.Call call, PolicyDecision verdict, Optional<PolicyRequest> planned) {
       String newDecision = verdict.effect();
       if (newDecision.equals(call.decision())
-          || ((hasNonPolicyRule(call, planned.isPresent()) || hasHistoryRule(call, rules))
+          || (hasNonPolicyRule(call, planned.isPresent())
               && isWeaker(newDecision, call.decision()))) {
         return Optional.empty();
       }
@@ -212,10 +251,6 @@ public final class PolicyReplayer {
       return call.rules().stream()
           .filter(it -> !(isTaintKnown && it.matches("(confirm:)?taint-steered")))
           .anyMatch(it -> !it.startsWith("policy:") && !it.startsWith("permission:"));
-    }
-
-    private static boolean hasHistoryRule(PastCallReader.Call call, TenantRules rules) {
-      return call.rules().stream().anyMatch(rules.accessRules().policies()::readsHistory);
     }
 
     private static boolean isWeaker(String newDecision, String oldDecision) {

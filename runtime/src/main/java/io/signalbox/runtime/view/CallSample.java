@@ -173,7 +173,10 @@ public record CallSample(
           case RunEvent.RunCompleted it when !isBuiltIn(run) ->
               whole.end(at, Optional.empty(), hasGivenUp(run.workflow(), it.output()));
           case RunEvent.RunFaulted _ -> whole.end(at, Optional.empty(), true);
-          case RunEvent.CallHeld it when HoldReason.of(it) == HoldReason.Delay.ORDER -> null;
+          case RunEvent.CallHeld it
+              when HoldReason.of(it) == HoldReason.Delay.ORDER
+                  || HoldReason.of(it) == HoldReason.Delay.FACTS ->
+              null;
           case RunEvent.TaskFaulted _, RunEvent.CallUnknown _, RunEvent.CallHeld _ ->
               unnamed.end(at, Optional.empty(), true);
           case RunEvent.RunSuspended it when it.by().equals(UnfinishedJobCheck.ACTOR) ->

@@ -5,6 +5,7 @@ import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.CallTimeline;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.ListenMatch;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -152,6 +153,8 @@ public record RunProjection(
         case RunEvent.CallUnknown it -> onUnknownOutcome(it);
         case RunEvent.ApprovalRequested it ->
             hold(it.id(), "approval", it.task(), Optional.of(it.approvalId()));
+        case RunEvent.CallHeld it when HoldReason.of(it) == HoldReason.Delay.FACTS ->
+            release(it.id());
         case RunEvent.CallHeld it when ConsentWait.parse(it.rule()).isPresent() -> {
           var agent = it.tool().flatMap(ActingAccount::of).flatMap(ActingAccount::agent);
           var rule = Optional.of(it.rule());

@@ -289,7 +289,7 @@ public final class RunDiagnoser {
           yield stuck(it.task, held, Kind.CONNECTION, reason);
         }
         case CONFIRMATION, CLIENT, CALLER -> waiting(it.task, held, Kind.EVENT, why);
-        case JOB_EVIDENCE, ORDER, REPLAY, SERVICE -> waiting(it.task, held, Kind.TIMER, why);
+        case JOB_EVIDENCE, ORDER, FACTS, REPLAY, SERVICE -> waiting(it.task, held, Kind.TIMER, why);
         case LIMIT -> waiting(it.task, held, Kind.BUDGET, why);
         case UNKNOWN_OUTCOME ->
             waiting(it.task, held, ErrorClassifier.classifyUnknownOutcome(it), why);

@@ -190,7 +190,15 @@ record TroubleFinder(RunFacts facts, DiagnosisHistory history) {
       case SERVICE ->
           Optional.of(
               new Reason(ProblemKind.STUCK, ErrorCode.SERVICE_UNREACHABLE.id(), Optional.empty()));
-      case FREEZE, CONFIRMATION, CLIENT, CALLER, UNKNOWN_OUTCOME, JOB_EVIDENCE, ORDER, REPLAY ->
+      case FREEZE,
+          CONFIRMATION,
+          CLIENT,
+          CALLER,
+          UNKNOWN_OUTCOME,
+          JOB_EVIDENCE,
+          ORDER,
+          FACTS,
+          REPLAY ->
           Optional.empty();
     };
   }

@@ -147,6 +147,7 @@ final class RunActionReader {
     for (var judged : call.all(RunEvent.CallJudged.class).map(Recorded::event).toList()) {
       if (judged.tool().equals(request.target())) {
         action.put("rule", judged.rule());
+        judged.facts().ifPresent(it -> action.set("facts", it));
         judged.notes().forEach(note -> action.withArrayProperty("notes").add(note));
       }
     }

@@ -1,10 +1,13 @@
 package io.signalbox.http.rest.governance;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.agent.ApprovalPolicyParser;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.catalog.Catalog;
@@ -14,8 +17,10 @@ import io.signalbox.protocol.policy.Policy.Rule;
 import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -43,6 +48,8 @@ public record PolicyKind() implements ResourceKind<Policy> {
   private static final List<String> EFFECTS = List.of("deny", "allow", "ask");
   private static final Pattern APPROVER = Pattern.compile("(role|user):.{1,200}");
   private static final int MAX_RULES = 200;
+  private static final int MAX_FACTS = 4;
+  private static final Pattern FACT_NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_]{0,63}");
 
   @Override
   public Identity identity() {
@@ -59,6 +66,14 @@ public record PolicyKind() implements ResourceKind<Policy> {
     }
     if (policy.rules().stream().flatMap(it -> it.when().stream()).anyMatch(ACTION.asPredicate())) {
       context.formatLevel().require(9, "A condition with action");
+    }
+    for (Policy.Fact fact : policy.facts().values()) {
+      context.formatLevel().require(12, "A policy with facts");
+      // The gateway reads a fact on behalf of the policy's author, whoever makes the call.
+      String permission = "tool:" + fact.tool() + ":call";
+      if (!context.call().caller().rights().allowsInAnyNamespace(permission)) {
+        throw ProblemException.notPermitted(permission);
+      }
     }
     return context.save(catalog -> catalog.putPolicy(context.tenant(), policy));
   }
@@ -79,7 +94,31 @@ public record PolicyKind() implements ResourceKind<Policy> {
     if (rules.isEmpty() || rules.size() > MAX_RULES) {
       fields.addError("rules", "must hold 1 to " + MAX_RULES + " rules");
     }
-    return new Policy(name, description, mode, rules);
+    return new Policy(name, description, mode, rules, parseFacts(fields));
+  }
+
+  private static Map<String, Policy.Fact> parseFacts(JsonFieldReader policy) {
+    Map<String, Policy.Fact> facts = new HashMap<>();
+    JsonNode given = policy.object("facts").orElseGet(Json::object);
+    if (given.size() > MAX_FACTS) {
+      policy.addError("facts", "must hold at most " + MAX_FACTS + " facts");
+    }
+    if (!given.isEmpty()) {
+      JsonFieldReader all = policy.nestedObject("facts");
+      given
+          .fieldNames()
+          .forEachRemaining(
+              name -> {
+                if (!FACT_NAME.matcher(name).matches()) {
+                  all.addError(
+                      name, "must be named with a letter, followed by letters, digits or _");
+                }
+                JsonFieldReader fact = all.nestedObject(name);
+                facts.put(
+                    name, new Policy.Fact(fact.requiredText("tool"), fact.textMap("arguments")));
+              });
+    }
+    return facts;
   }
 
   private static Rule parseRule(JsonFieldReader fields, int index) {
@@ -118,7 +157,11 @@ public record PolicyKind() implements ResourceKind<Policy> {
           "approval",
           "is only for a rule that asks about localTools alone; a gateway tool has its own");
     }
+    Optional<String> tell = fields.text("tell");
+    if (tell.isPresent() && (effect == Effect.ALLOW || tell.get().isBlank())) {
+      fields.addError("tell", "must be a text, in a rule that denies or asks");
+    }
     return new Rule(
-        id, effect, tools, when, approvers, fields.text("reason"), localTools, approval);
+        id, effect, tools, when, approvers, fields.text("reason"), localTools, approval, tell);
   }
 }

@@ -144,6 +144,7 @@ public record PolicyRoutes(ModuleClients modules, InstantSource clock) {
       Duration age = earlier.duration("age").orElse(Duration.ZERO);
       history.add(new PolicySimulation.EarlierAction(earlierTool, earlierArguments, age));
     }
+    JsonNode facts = fields.object("facts").orElseGet(Json::object);
     fields.validate();
     return new PolicySimulation(
         principal,
@@ -161,7 +162,8 @@ public record PolicyRoutes(ModuleClients modules, InstantSource clock) {
         workingDirectory,
         team,
         endUser,
-        history);
+        history,
+        facts);
   }
 
   private static JsonNode loadTemplates() {

@@ -150,8 +150,9 @@ public final class AuditEntryExtractor {
       Position at, String run, JsonNode event, String startedBy) {
     String name = event.path("fact").asText();
     String session = event.path("session").asText();
-    // The calls of a job have a session without an agent.
-    String actor = session.replace("|", "").isEmpty() ? startedBy : agent(session);
+    // The calls of a job and the lookups of facts have a session without an agent.
+    String actor =
+        session.replace("|", "").isEmpty() || session.startsWith("||") ? startedBy : agent(session);
     String rule = event.path("rule").asText();
     String tool = event.path("tool").asText();
     return switch (name) {

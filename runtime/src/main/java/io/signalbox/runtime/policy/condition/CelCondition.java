@@ -6,6 +6,7 @@ import dev.cel.common.CelOptions;
 import dev.cel.common.CelOverloadDecl;
 import dev.cel.common.CelValidationException;
 import dev.cel.common.ast.CelExpr;
+import dev.cel.common.navigation.CelNavigableExpr;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.MapType;
 import dev.cel.common.types.SimpleType;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A CEL condition that is compiled and type-checked once. CEL only loops over existing data, and
@@ -70,12 +72,41 @@ final class CelCondition {
           .addFunctionBindings(CelHistory.BINDINGS)
           .build();
 
+  /** A policy without facts may use the word as the variable of a loop, as released ones could. */
+  private static final CelCompiler WITH_FACTS =
+      COMPILER.toCompilerBuilder().addVar(CallFacts.NAME, FIELDS).build();
+
+  private static final CelCompiler OF_VALUES =
+      COMPILER.toCompilerBuilder().setResultType(SimpleType.DYN).build();
+
   private final CelRuntime.Program program;
   private final List<ActionHistory.Window> windows;
+  private final CelExpr expression;
+  private final Set<String> variables;
 
-  private CelCondition(CelRuntime.Program program, List<ActionHistory.Window> windows) {
-    this.windows = List.copyOf(windows);
-    this.program = program;
+  private CelCondition(CelAbstractSyntaxTree tree)
+      throws ConditionException, CelEvaluationException {
+    this.expression = tree.getExpr();
+    this.windows = List.copyOf(CelHistory.windows(expression));
+    this.program = RUNTIME.createProgram(tree);
+    this.variables =
+        CelNavigableExpr.fromExpr(expression)
+            .allNodes()
+            .filter(it -> it.getKind() == CelExpr.ExprKind.Kind.IDENT && !isLoopVariable(it))
+            .map(it -> it.expr().ident().name())
+            .collect(Collectors.toUnmodifiableSet());
+  }
+
+  private static boolean isLoopVariable(CelNavigableExpr identifier) {
+    String name = identifier.expr().ident().name();
+    for (var it = identifier; it.parent().isPresent(); it = it.parent().get()) {
+      var loop = it.parent().get().expr().comprehensionOrDefault();
+      if (loop.iterRange().id() != it.id()
+          && (loop.iterVar().equals(name) || loop.accuVar().equals(name))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -84,12 +115,34 @@ final class CelCondition {
    * @throws ConditionException if it is invalid; the message names the position
    */
   static CelCondition compile(String text) throws ConditionException {
+    return compile(COMPILER, text);
+  }
+
+  /** Compiles a condition of a policy that has facts. */
+  static CelCondition compileWithFacts(String text) throws ConditionException {
+    return compile(WITH_FACTS, text);
+  }
+
+  /** Compiles an expression of any type, whose value {@link #compute} returns. */
+  static CelCondition compileValue(String text) throws ConditionException {
+    return compile(OF_VALUES, text);
+  }
+
+  private static CelCondition compile(CelCompiler compiler, String text) throws ConditionException {
     try {
-      CelAbstractSyntaxTree tree = COMPILER.compile(text).getAst();
-      return new CelCondition(RUNTIME.createProgram(tree), CelHistory.windows(tree.getExpr()));
+      return new CelCondition(compiler.compile(text).getAst());
     } catch (CelValidationException | CelEvaluationException e) {
       throw new ConditionException(String.valueOf(e.getMessage()));
     }
+  }
+
+  CelExpr expression() {
+    return expression;
+  }
+
+  /** Returns the names of the variables that it reads. */
+  Set<String> variables() {
+    return variables;
   }
 
   /** Returns the windows of the history that the condition reads. */
@@ -126,7 +179,7 @@ final class CelCondition {
   /** Returns whether the text is a valid condition that reads one of the variables. */
   static boolean reads(String text, Set<String> variables) {
     try {
-      return COMPILER.compile(text).getAst().getReferenceMap().values().stream()
+      return WITH_FACTS.compile(text).getAst().getReferenceMap().values().stream()
           .anyMatch(it -> variables.contains(it.name()));
     } catch (CelValidationException _) {
       return false;
@@ -139,11 +192,15 @@ final class CelCondition {
    * @throws ConditionException if it reads a missing value or exceeds a limit
    */
   boolean evaluate(Map<String, Object> variables) throws ConditionException {
+    if (compute(variables) instanceof Boolean result) {
+      return result;
+    }
+    throw new ConditionException("it depends on a value that is not known");
+  }
+
+  Object compute(Map<String, Object> variables) throws ConditionException {
     try {
-      if (program.eval(variables) instanceof Boolean result) {
-        return result;
-      }
-      throw new ConditionException("it depends on a value that is not known");
+      return program.eval(variables);
     } catch (CelEvaluationException | RuntimeException e) {
       // The library may throw anything for unusual data. The caller treats it as an evaluation
       // error.

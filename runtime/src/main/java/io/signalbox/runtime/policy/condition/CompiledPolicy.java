@@ -1,9 +1,12 @@
 package io.signalbox.runtime.policy.condition;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.policy.Policy;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,11 +20,14 @@ public final class CompiledPolicy {
   private final Policy policy;
   private final List<CompiledRule> rules;
   private final List<CompiledRule> historyRules;
+  private final CompiledFacts facts;
 
-  private record CompiledRule(Policy.Rule rule, Optional<CelCondition> when) {}
+  private record CompiledRule(
+      Policy.Rule rule, Optional<CelCondition> when, List<List<String>> factPaths) {}
 
-  private CompiledPolicy(Policy policy, List<CompiledRule> rules) {
+  private CompiledPolicy(Policy policy, List<CompiledRule> rules, CompiledFacts facts) {
     this.policy = policy;
+    this.facts = facts;
     this.rules = List.copyOf(rules);
     this.historyRules =
         rules.stream()
@@ -40,20 +46,26 @@ public final class CompiledPolicy {
   public static CompileResult compile(Policy policy) {
     List<CompiledRule> rules = new ArrayList<>();
     List<ValidationError> errors = new ArrayList<>();
+    CompiledFacts facts = new CompiledFacts(policy, errors);
     for (int i = 0; i < policy.rules().size(); i++) {
       Policy.Rule rule = policy.rules().get(i);
       try {
-        Optional<CelCondition> when =
-            rule.when().isPresent()
-                ? Optional.of(CelCondition.compile(rule.when().get()))
-                : Optional.empty();
-        rules.add(new CompiledRule(rule, when));
+        if (rule.when().isPresent()) {
+          String text = rule.when().get();
+          var when =
+              policy.facts().isEmpty()
+                  ? CelCondition.compile(text)
+                  : CelCondition.compileWithFacts(text);
+          rules.add(new CompiledRule(rule, Optional.of(when), facts.findPaths(when)));
+        } else {
+          rules.add(new CompiledRule(rule, Optional.empty(), List.of()));
+        }
       } catch (CelCondition.ConditionException e) {
         errors.add(new ValidationError("/rules/" + i + "/when", e.reason()));
       }
     }
     return errors.isEmpty()
-        ? new CompileResult(Optional.of(new CompiledPolicy(policy, rules)), List.of())
+        ? new CompileResult(Optional.of(new CompiledPolicy(policy, rules, facts)), List.of())
         : new CompileResult(Optional.empty(), errors);
   }
 
@@ -89,6 +101,22 @@ public final class CompiledPolicy {
         .flatMap(it -> it.when().orElseThrow().windows().stream());
   }
 
+  /** Returns the lookups of the facts that the rules for a tool read. */
+  Stream<CallFacts.Lookup> lookups(
+      Predicate<Policy.Rule> namesTool, Supplier<Map<String, Object>> variables) {
+    return rules.stream()
+        .filter(it -> !it.factPaths().isEmpty() && namesTool.test(it.rule()))
+        .flatMap(it -> it.factPaths().stream().map(List::getFirst))
+        .distinct()
+        .flatMap(it -> facts.findLookup(it, variables.get()).stream());
+  }
+
+  /** Returns whether the rule with this qualified name is one of its own that reads facts. */
+  boolean readsFacts(String rule) {
+    return rules.stream()
+        .anyMatch(it -> !it.factPaths().isEmpty() && policy.qualifiedName(it.rule()).equals(rule));
+  }
+
   /** An action whose outcome is open counts, or does not, whichever restricts the call. */
   private static boolean holds(CelCondition when, Policy.Rule rule, Map<String, Object> variables)
       throws CelCondition.ConditionException {
@@ -109,24 +137,41 @@ public final class CompiledPolicy {
     return allows;
   }
 
-  private RuleEvaluation evaluate(CompiledRule compiled, Supplier<Map<String, Object>> variables) {
+  private RuleEvaluation evaluate(CompiledRule compiled, Supplier<Map<String, Object>> given) {
     Policy.Rule rule = compiled.rule();
-    String ruleName = policy.qualifiedName(rule);
+    boolean allows = rule.effect() == Policy.Effect.ALLOW;
+    List<List<String>> paths = compiled.factPaths();
     if (compiled.when().isEmpty()) {
-      return new RuleEvaluation(ruleName, rule, policy.enforced(), true, Optional.empty());
+      return new RuleEvaluation(policy, rule, true, Optional.empty(), Set.of(), Json.object());
     }
+    Map<String, Object> variables = given.get();
+    ObjectNode known = Json.object();
+    if (!paths.isEmpty()) {
+      if (variables.get(CallFacts.NAME) instanceof CallFacts.Deferred) {
+        return new RuleEvaluation(policy, rule, allows, Optional.empty(), Set.of(), known);
+      }
+      known.setAll(facts.read(paths, variables));
+      variables = new HashMap<>(variables);
+      variables.put(CallFacts.NAME, CelValues.of(known));
+    }
+
+    CelCondition when = compiled.when().get();
+    ObjectNode values = CompiledFacts.describe(paths, known);
     try {
-      CallAmount.Condition condition = it -> holds(compiled.when().orElseThrow(), rule, it);
+      CallAmount.Condition condition = it -> holds(when, rule, it);
       boolean holds =
-          variables.get().get(CallAmount.NAME) instanceof CallAmount amount
-              ? amount.evaluate(condition, variables.get(), rule.effect() == Policy.Effect.ALLOW)
-              : condition.holds(variables.get());
-      return new RuleEvaluation(ruleName, rule, policy.enforced(), holds, Optional.empty());
+          variables.get(CallAmount.NAME) instanceof CallAmount amount
+              ? amount.evaluate(condition, variables, allows)
+              : condition.holds(variables);
+      return new RuleEvaluation(policy, rule, holds, Optional.empty(), Set.of(), values);
     } catch (CelCondition.ConditionException e) {
+      Set<String> unknown = new HashSet<>(when.variables());
+      unknown.removeAll(variables.keySet());
+      if (paths.stream().anyMatch(it -> !known.has(it.getFirst()))) {
+        unknown.add(CallFacts.NAME);
+      }
       // Fail closed: a restricting rule applies, and an allowing rule does not.
-      boolean applies = rule.effect() != Policy.Effect.ALLOW;
-      return new RuleEvaluation(
-          ruleName, rule, policy.enforced(), applies, Optional.of(e.reason()));
+      return new RuleEvaluation(policy, rule, !allows, Optional.of(e.reason()), unknown, values);
     }
   }
 }

@@ -56,10 +56,32 @@ public record PolicySet(List<CompiledPolicy> all) {
             .collect(Collectors.toSet());
   }
 
-  /** Returns whether the rule with this qualified name reads the history. */
-  public boolean readsHistory(String rule) {
-    var condition = findRule(rule).flatMap(Policy.Rule::when);
-    return condition.filter(it -> CelCondition.reads(it, Set.of(CelHistory.NAME))).isPresent();
+  /** Returns whether any policy has facts. */
+  public boolean hasFacts() {
+    return all.stream().anyMatch(it -> !it.policy().facts().isEmpty());
+  }
+
+  /** Returns the lookups of the facts that the rules for this tool read. */
+  public List<CallFacts.Lookup> lookups(
+      Predicate<Policy.Rule> namesTool, Supplier<Map<String, Object>> variables) {
+    Supplier<Map<String, Object>> values = Suppliers.memoize(variables::get);
+    return all.stream().flatMap(it -> it.lookups(namesTool, values)).distinct().toList();
+  }
+
+  /** Returns whether the rule with this qualified name reads facts. */
+  public boolean readsFacts(String rule) {
+    return all.stream().anyMatch(it -> it.readsFacts(rule));
+  }
+
+  /** Returns the texts for end users that these rules have put into the reason for a refusal. */
+  public List<String> findTold(Predicate<String> isRule, String reason) {
+    return all.stream()
+        .map(CompiledPolicy::policy)
+        .flatMap(it -> it.rules().stream().filter(rule -> isRule.test(it.qualifiedName(rule))))
+        .flatMap(it -> it.tell().stream())
+        .filter(reason::contains)
+        .distinct()
+        .toList();
   }
 
   /** Returns whether a rule for any tool names this one in its history. */

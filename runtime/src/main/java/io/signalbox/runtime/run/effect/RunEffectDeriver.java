@@ -54,6 +54,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Derives the external effects of an event batch. All methods are pure. */
@@ -258,7 +260,8 @@ public final class RunEffectDeriver {
     }
     TaskExecution.ToolCallOrigin asked = execution.asked().get();
     String key = run.id() + "-" + execution.parent();
-    Outcome outcome = EndUserOutcomes.of(state.startInfo(), asked.tool(), returned.outcome());
+    Outcome outcome =
+        EndUserOutcomes.of(rules, state.startInfo(), asked.tool(), returned.outcome());
     List<String> edits =
         RunWaits.awaited(state, execution)
             .flatMap(
@@ -435,7 +438,7 @@ public final class RunEffectDeriver {
     private static final String RULE = "undisclosed";
 
     /** Returns the outcome as the run's agents may see it. */
-    static Outcome of(RunStartInfo startInfo, String tool, Outcome outcome) {
+    static Outcome of(TenantRules rules, RunStartInfo startInfo, String tool, Outcome outcome) {
       if (!startInfo.repliesToBrowser()) {
         return outcome;
       }
@@ -451,7 +454,9 @@ public final class RunEffectDeriver {
         case Outcome.Failed it ->
             describeRefusal(it)
                 .<Outcome>map(
-                    text -> CallEventApplier.refusal(text, "", RULE).withCode(it.errorCode()))
+                    text ->
+                        CallEventApplier.refusal(text + told(rules, it), "", RULE)
+                            .withCode(it.errorCode()))
                 .orElse(it);
         case Outcome.Succeeded it when HeldResults.isWithheld(it.result()) ->
             new Outcome.Succeeded(
@@ -459,6 +464,16 @@ public final class RunEffectDeriver {
                 it.usage());
         case Outcome.Succeeded _, Outcome.Unknown _, Outcome.Absent _ -> outcome;
       };
+    }
+
+    /** Returns the part of the reason that a rule's author has written for end users. */
+    private static String told(TenantRules rules, Outcome.Failed failure) {
+      String refusing = failure.error().flatMap(WorkflowError::rule).orElse("");
+      // A rejection does not name the rules that asked.
+      Predicate<String> isRule = it -> it.equals(refusing) || refusing.equals("tool-approvers");
+      return rules.accessRules().policies().findTold(isRule, failure.detail()).stream()
+          .map(" "::concat)
+          .collect(Collectors.joining());
     }
 
     private static Optional<String> describeRefusal(Outcome.Failed failure) {
@@ -489,6 +504,9 @@ public final class RunEffectDeriver {
       }
       if (call.tool().filter(it -> it.kind().equals(ClientTool.ANSWER_KIND)).isPresent()) {
         return Optional.empty(); // The call was counted when it was handed to the client.
+      }
+      if (PlanningCalls.isFactLookup(state, call.id())) {
+        return Optional.empty(); // An exhausted budget must not turn into a rule's denial.
       }
       Map<String, String> path = path(run, state);
       path.put(Budget.TOOL, target(call));

@@ -122,7 +122,7 @@ record RunInputRouter(
     var answers = new AnswerHandler(context, gate, settler, toolCalls);
     var heldCalls =
         new HeldCallHandler(
-            context, recorder, settler, unknownOutcomes, calls, jobToolCalls, answers);
+            context, recorder, settler, unknownOutcomes, calls, toolCalls, jobToolCalls, answers);
     var guards = new GuardrailHoldHandler(context, localCalls, refuser);
     var approvals = new ApprovalHandler(context, completer, localCalls, refuser, toolCalls, guards);
     var voting = new ApprovalVoteHandler(context, policies, localCalls);
@@ -232,7 +232,10 @@ record RunInputRouter(
       case RunInput.ChildStopped it -> children.onChildGone(it);
       case RunInput.RowsLost it -> controls.suspendAfterLoss(it);
       case RunInput.MemoryExceeded it -> faults.onMemoryExceeded(it);
-      case RunInput.Recovered it -> unknownOutcomes.onRecovered(it.inFlight());
+      case RunInput.Recovered it -> {
+        heldCalls.recorder().discardFacts(it.inFlight());
+        unknownOutcomes.onRecovered(it.inFlight());
+      }
       case RunInput.Tick _ -> {
         voting.reviseAll();
         scheduler.tick();

@@ -21,6 +21,7 @@ import io.signalbox.runtime.run.state.RunState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -149,6 +150,12 @@ public record RunInterpreter(
     }
     // A fork, a retry and a resumption make the run go on, which a freeze must hold too.
     FreezeRules.applyFreezes(context);
+    boolean wasPaused =
+        before.phase() instanceof RunPhase.Suspended || before.phase() instanceof RunPhase.Frozen;
+    if (input instanceof RunInput.Forked
+        || (wasPaused && context.state().phase() instanceof RunPhase.Running)) {
+      router.heldCalls().recorder().discardFacts(Set.of());
+    }
     return advance(context, router.scheduler());
   }
 

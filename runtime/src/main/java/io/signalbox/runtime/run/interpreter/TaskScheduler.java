@@ -23,6 +23,7 @@ import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
 import io.signalbox.runtime.run.interpreter.task.TaskErrorHandler;
 import io.signalbox.runtime.run.interpreter.tool.JobHandler;
 import io.signalbox.runtime.run.state.MessageHop;
+import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -104,6 +105,10 @@ record TaskScheduler(
       case TaskState.Approving work -> approvals.onDecided(execution, work.approval());
       case TaskState.Held work -> heldCalls.releaseIfPossible(execution, work);
       case TaskState.Consuming work -> listeners.advance(execution, work);
+      case TaskState.Returned _
+          when PlanningCalls.isFactLookup(execution)
+              && context.state().get(execution.parent()).work() instanceof TaskState.Held ->
+          context.schedule(execution.parent());
       case TaskState.Returned _ when execution.asked().isPresent() ->
           context.schedule(AgentMessageTree.rootTask(context.state(), execution).id());
       case TaskState.Returned(Outcome.Failed failure)

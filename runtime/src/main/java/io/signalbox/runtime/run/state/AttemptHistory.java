@@ -136,6 +136,10 @@ public record AttemptHistory(
       return after;
     }
     return switch (event) {
+      // A new call that is not decided yet replaces no earlier one.
+      case RunEvent.CallHeld it
+          when HoldReason.of(it) == HoldReason.Delay.FACTS && it.attempt() == 0 ->
+          after;
       case RunEvent.CallHeld it -> takeOver(after, it.id(), it.key());
       case RunEvent.CallDispatched it ->
           onDispatched(before, it, takeOver(after, it.id(), it.key()));
@@ -164,7 +168,7 @@ public record AttemptHistory(
   /** Keeps the call of an execution that ends early. A job keeps its own history. */
   static RunState retain(RunState before, TaskExecution removed, RunState rest) {
     return CallRecord.ofAbandoned(before, removed)
-        .filter(_ -> !isInJob(before, removed))
+        .filter(_ -> !isInJob(before, removed) && !PlanningCalls.isFactLookup(removed))
         .map(it -> of(rest).plus(it).storeIn(rest))
         .orElse(rest);
   }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.state;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Iterables;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.guardrail.GuardrailReport;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
  * @param guardrails the names of the guardrails in each review of these arguments, oldest first
  * @param interrupted the last attempt of a call that had to wait for a person after it
  * @param tallies the votes for each rule
+ * @param facts the values of facts that the latest request has shown
  */
 public record CallApprovals(
     Map<String, List<String>> rules,
@@ -34,11 +36,18 @@ public record CallApprovals(
     Optional<String> cleared,
     List<List<String>> guardrails,
     Optional<Attempt> interrupted,
-    Map<String, Tally> tallies) {
+    Map<String, Tally> tallies,
+    Optional<JsonNode> facts) {
 
   private static final CallApprovals NONE =
       new CallApprovals(
-          Map.of(), Optional.empty(), Optional.empty(), List.of(), Optional.empty(), Map.of());
+          Map.of(),
+          Optional.empty(),
+          Optional.empty(),
+          List.of(),
+          Optional.empty(),
+          Map.of(),
+          Optional.empty());
 
   /** The key of a call, and the number of its dispatches. */
   public record Attempt(String key, int number) {}
@@ -128,7 +137,9 @@ public record CallApprovals(
   private CallApprovals after(RunEvent event, TaskState work, Optional<Attempt> attempt) {
     return switch (event) {
       case RunEvent.ApprovalRequested it when HoldReason.of(it) == HoldReason.Review.POLICY ->
-          withOnly(it.terms().orElseThrow().granted()).interrupting(attempt.or(this::interrupted));
+          withOnly(it.terms().orElseThrow().granted())
+              .interrupting(attempt.or(this::interrupted))
+              .showing(it.details().optional(ApprovalView.FACTS_FIELD));
       case RunEvent.ApprovalDecided it when work instanceof TaskState.Approving(var approval) ->
           (it.arguments().isPresent() ? afterEdit(approval) : this).afterVote(approval);
       case RunEvent.GrantUsed it ->
@@ -178,7 +189,8 @@ public record CallApprovals(
         isReview ? List.of(guardrails.getLast()) : List.of(),
         // An edited call no longer continues that of another task or run.
         interrupted.filter(it -> it.key().equals(approval.id())),
-        Map.of());
+        Map.of(),
+        facts);
   }
 
   private CallApprovals afterVote(ApprovalView approval) {
@@ -203,7 +215,8 @@ public record CallApprovals(
                   Optional.of(approval.id()),
                   guardrails,
                   interrupted,
-                  tallies);
+                  tallies,
+                  facts);
     };
   }
 
@@ -227,7 +240,8 @@ public record CallApprovals(
   private CallApprovals heldBy(GuardrailReport report) {
     List<List<String>> reviews = new ArrayList<>(guardrails);
     reviews.add(report.askingGuardrails());
-    return new CallApprovals(rules, argumentsHash, Optional.empty(), reviews, interrupted, tallies);
+    return new CallApprovals(
+        rules, argumentsHash, Optional.empty(), reviews, interrupted, tallies, facts);
   }
 
   private CallApprovals plus(
@@ -238,16 +252,21 @@ public record CallApprovals(
       all.put(name, approvers);
       counts.put(name, tally);
     }
-    return new CallApprovals(all, hash, cleared, guardrails, interrupted, counts);
+    return new CallApprovals(all, hash, cleared, guardrails, interrupted, counts, facts);
   }
 
   private CallApprovals withOnly(List<String> names) {
     Map<String, List<String>> kept = new HashMap<>();
     names.forEach(it -> kept.put(it, rules.getOrDefault(it, List.of())));
-    return new CallApprovals(kept, argumentsHash, cleared, guardrails, interrupted, tallies);
+    return new CallApprovals(kept, argumentsHash, cleared, guardrails, interrupted, tallies, facts);
   }
 
   private CallApprovals interrupting(Optional<Attempt> attempt) {
-    return new CallApprovals(rules, argumentsHash, cleared, guardrails, attempt, tallies);
+    return new CallApprovals(rules, argumentsHash, cleared, guardrails, attempt, tallies, facts);
+  }
+
+  private CallApprovals showing(Optional<JsonNode> values) {
+    return new CallApprovals(
+        rules, argumentsHash, cleared, guardrails, interrupted, tallies, values);
   }
 }

@@ -6,6 +6,7 @@ import io.signalbox.protocol.job.CallerAction;
 import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolDefinition;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,9 @@ import java.util.Optional;
 public final class JobActions {
   /** The field of a call's details that holds its {@link CallerAction}. */
   public static final String FIELD = "action";
+
+  /** The job's idle timeout limits this wait. A hold without an end would count as a freeze. */
+  public static final Duration CALLER_WAIT = Duration.ofDays(3650);
 
   private JobActions() {}
 
@@ -45,6 +49,13 @@ public final class JobActions {
 
   public static boolean awaitsCaller(TaskExecution execution) {
     return execution.work() instanceof TaskState.Held it && it.reason() == HoldReason.Delay.CALLER;
+  }
+
+  /** Returns the time since which an action has waited for its caller, if it does. */
+  public static Optional<Instant> awaitedSince(TaskExecution execution) {
+    return execution.work() instanceof TaskState.Held it && awaitsCaller(execution)
+        ? it.until().map(until -> until.minus(CALLER_WAIT))
+        : Optional.empty();
   }
 
   /** Returns the lease of the call's latest attempt, even if it has ended. */

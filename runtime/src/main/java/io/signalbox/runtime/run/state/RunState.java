@@ -87,6 +87,7 @@ public record RunState(
             AttemptHistory.apply(
                 this, event, JobEventApplier.afterCallEvent(apply(event, at), event, at)));
     next = CallEventApplier.advance(TaskEventApplier.noteAnswer(next, event), event);
+    next = PlanningCalls.forgetFacts(this, event, next);
     return CallApprovals.apply(this, event, next).advanceSeq(event.sequenceCount());
   }
 

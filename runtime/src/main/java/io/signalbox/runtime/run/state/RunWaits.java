@@ -151,7 +151,7 @@ public final class RunWaits {
   /** A call that only pauses between two attempts, or for a write in flight, is still executing. */
   private static Optional<Kind> kind(TaskState.Held held) {
     return switch (held.reason()) {
-      case UNKNOWN_OUTCOME, JOB_EVIDENCE -> Optional.empty();
+      case UNKNOWN_OUTCOME, JOB_EVIDENCE, FACTS -> Optional.empty();
       case CONFIRMATION -> Optional.of(Kind.CONFIRMATION);
       case CLIENT -> Optional.of(Kind.CLIENT);
       case FREEZE, LIMIT, SERVICE, CONSENT, CALLER -> Optional.of(Kind.OTHER);

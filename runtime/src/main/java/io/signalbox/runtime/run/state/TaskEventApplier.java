@@ -154,8 +154,11 @@ public final class TaskEventApplier {
           default -> 0;
         };
     TaskExecution at = state.live().get(id);
-    if (at == null || at.work().callWait().isPresent() || at.work() instanceof TaskState.Fresh) {
-      return state; // A vote on a call gives no other task any data.
+    if (at == null
+        || at.work().callWait().isPresent()
+        || at.work() instanceof TaskState.Fresh
+        || PlanningCalls.isFactLookup(at)) {
+      return state; // Neither a vote on a call nor a fact gives another task any data.
     }
     RunState next = state;
     for (; at != null; at = state.live().get(at.parent())) {

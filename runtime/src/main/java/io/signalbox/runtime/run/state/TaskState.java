@@ -282,7 +282,8 @@ public sealed interface TaskState {
    * @param cleared the approval that let it pass the guardrails, if one was needed
    * @param doubts together with {@code sentUntil} and {@code unansweredUntil}, as in {@link
    *     Calling}
-   * @param approvals in a wait for confirmation, the approvals that the call needs afterwards
+   * @param approvals in a wait for confirmation or before its facts are read, the approvals that
+   *     the call needs afterwards
    */
   record Held(
       String key,
@@ -305,6 +306,12 @@ public sealed interface TaskState {
 
     public HoldReason.Delay reason() {
       return HoldReason.of(rule, until);
+    }
+
+    /** Returns whether the rules have yet to decide the call, because they need its facts. */
+    public boolean awaitsFacts() {
+      return reason() == HoldReason.Delay.FACTS
+          || (reason() == HoldReason.Delay.ORDER && approvals.isPresent());
     }
   }
 

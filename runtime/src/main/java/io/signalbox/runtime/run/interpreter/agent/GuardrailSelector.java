@@ -16,6 +16,7 @@ import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.interpreter.decision.ReplayRules;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.CallApprovals;
+import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -46,6 +47,10 @@ public final class GuardrailSelector {
   /** Returns the guardrails for a call that is being sent. */
   public static Optional<AppliedGuardrails> forDispatch(
       TenantRules rules, RunState state, RunEvent.CallDispatched call) {
+    // No model sees a fact, and a redacted one would mislead the rules.
+    if (PlanningCalls.isFactLookup(state, call.id())) {
+      return Optional.empty();
+    }
     if (call.kind() != CallKind.MODEL) {
       return forCall(rules, state, call.id(), call.target(), call.cleared().isPresent())
           .map(it -> limitToReviewed(it, state, call.id()));

@@ -7,12 +7,13 @@ import io.signalbox.analysis.taint.TaintAnalyzer;
 import io.signalbox.analysis.taint.TaintContext;
 import io.signalbox.analysis.taint.TaintFinding;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.policy.condition.CallFacts;
+import io.signalbox.runtime.policy.condition.LookupRule;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.interpreter.decision.ToolLookups;
 import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -27,15 +28,14 @@ import java.util.stream.Stream;
  * @param caller the agent call that requests a tool
  */
 public record RecipientDirectories(DecisionContext context, TaskExecution caller) {
-  private static final int MAX_LOOKUPS = 20;
 
   /** Returns the recipients of the call that a finished lookup has found. */
   public List<String> findListed(RunInput.ToolRequested wanted) {
     List<String> listed = new ArrayList<>();
     for (ToolDefinition directory : directories(wanted)) {
-      for (TaskExecution lookup : lookups()) {
-        if (lookup.asked().orElseThrow().tool().equals(directory.name())
-            && lookup.work() instanceof TaskState.Returned(Outcome.Succeeded ok)) {
+      for (var ended : lookups().outcomes().entrySet()) {
+        if (ended.getKey().tool().equals(directory.name())
+            && ended.getValue() instanceof Outcome.Succeeded ok) {
           DirectoryEntries.recipientsOf(proposed(wanted), _ -> true).stream()
               .filter(DirectoryEntries.of(ok.result(), directory.trust().trustedFields()))
               .forEach(listed::add);
@@ -54,19 +54,10 @@ public record RecipientDirectories(DecisionContext context, TaskExecution caller
     return DirectoryEntries.recipientsOf(proposed(wanted), steered::contains).stream()
         .flatMap(recipient -> directories(wanted).stream().map(it -> lookup(it, recipient)))
         .distinct()
-        .filter(call -> !wasLookedUp(call.tool().name(), call.arguments()))
-        .limit(MAX_LOOKUPS - lookups().size())
+        .filter(
+            call -> !lookups().contains(new CallFacts.Lookup(call.tool().name(), call.arguments())))
+        .limit(ToolLookups.MAX_LOOKUPS - lookups().all().size())
         .toList();
-  }
-
-  private boolean wasLookedUp(String tool, JsonNode arguments) {
-    return lookups().stream()
-        .flatMap(it -> it.asked().stream())
-        .anyMatch(it -> it.tool().equals(tool) && it.arguments().equals(arguments));
-  }
-
-  public boolean hasOpenLookup() {
-    return lookups().stream().anyMatch(AgentMessageTree::isOpen);
   }
 
   /**
@@ -76,8 +67,7 @@ public record RecipientDirectories(DecisionContext context, TaskExecution caller
     return context.rules().tool(wanted.tool()).stream()
         .flatMap(it -> it.trust().directories().stream())
         .flatMap(it -> Stream.ofNullable(context.rules().tools().get(it)))
-        .filter(it -> it.risk() == ToolRisk.READ && !it.trust().outside())
-        .filter(it -> !it.confirm() && ConnectionTarget.of(it).isEmpty())
+        .filter(it -> LookupRule.findObstacle(it).isEmpty())
         .toList();
   }
 
@@ -93,11 +83,9 @@ public record RecipientDirectories(DecisionContext context, TaskExecution caller
     return new ProposedCall(context.rules().tool(wanted.tool()).orElseThrow(), wanted.arguments());
   }
 
-  private List<TaskExecution> lookups() {
-    return context.state().get(caller.id()).children().stream()
-        .map(context.state()::get)
-        .filter(PlanningCalls::isPlanning)
-        .filter(it -> it.asked().orElseThrow().callId().startsWith(PlanningCalls.LOOKUP_ID))
-        .toList();
+  /** Returns the lookups for the caller's message. */
+  public ToolLookups lookups() {
+    String agent = ((TaskState.Calling) caller.work()).target();
+    return new ToolLookups(context, caller.id(), PlanningCalls.lookupSession(agent));
   }
 }

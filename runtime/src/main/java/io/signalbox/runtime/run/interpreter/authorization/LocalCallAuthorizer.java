@@ -18,6 +18,7 @@ import io.signalbox.runtime.policy.LocalToolCheck;
 import io.signalbox.runtime.policy.PolicyCheckResult;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
+import io.signalbox.runtime.policy.condition.CallFacts;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.interpreter.decision.RunCallers;
@@ -236,7 +237,10 @@ final class LocalCallAuthorizer {
         policies
             .policyRequest("", call.name(), call.arguments(), Optional.empty(), granted)
             .withCaller(RunCallers.of(context, modelCall))
-            .asLocal(target(call)));
+            .asLocal(target(call))
+            // The gate reads the facts of an action when it is requested. No other local call has
+            // any.
+            .withFacts(isAction(call) ? CallFacts.DEFERRED : CallFacts.UNREAD));
   }
 
   private LocalTarget target(LocalToolCall call) {

@@ -34,6 +34,7 @@ import io.signalbox.runtime.run.job.JobToolDetails;
 import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.JobEventApplier;
+import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -53,7 +54,42 @@ public record ToolCallAuthorizer(DecisionContext context) {
    */
   public PolicyDecision decide(
       TaskExecution execution, String agent, String tool, JsonNode arguments) {
-    return decide(policyRequest(agent, tool, arguments, Optional.empty(), Set.of()), execution);
+    PolicyRequest request = policyRequest(agent, tool, arguments, Optional.empty(), Set.of());
+    // An agent's message to several receivers does not pass the gate for each, so it has no facts.
+    return decide(agent.isEmpty() ? withFacts(request, execution.id()) : request, execution);
+  }
+
+  private PolicyRequest withFacts(PolicyRequest request, long call) {
+    return new FactSupplier(context, call, request).withFacts();
+  }
+
+  /**
+   * Returns the facts of a journalled call that rules know by this name, if any policy has facts.
+   */
+  public Optional<FactSupplier> facts(TaskExecution execution, String name, JsonNode arguments) {
+    boolean isChildRun =
+        JobEventApplier.delivery(execution)
+            .flatMap(it -> JobToolDetails.read(it.about()).child())
+            .isPresent();
+    if (!context.rules().accessRules().policies().hasFacts()
+        || PlanningCalls.isFactLookup(execution)
+        || isChildRun) {
+      return Optional.empty();
+    }
+    PolicyRequest request =
+        policyRequest(agent(execution), name, arguments, Optional.empty(), Set.of())
+            .withCaller(RunCallers.of(context, execution));
+    return Optional.of(
+        new FactSupplier(
+            context,
+            execution.id(),
+            JobActions.toolOf(execution).map(request::asAction).orElseGet(request::asTaskCall)));
+  }
+
+  /** Returns the decision on the lookup of a fact. */
+  public PolicyDecision decideFactLookup(String tool, JsonNode arguments) {
+    return PolicyEngine.decideFactLookup(
+        policyRequest("", tool, arguments, Optional.empty(), Set.of()));
   }
 
   private PolicyDecision decide(PolicyRequest request, TaskExecution execution) {
@@ -104,7 +140,7 @@ public record ToolCallAuthorizer(DecisionContext context) {
     List<JsonNode> earlier = new AgentRetryHandler(context).findReworded(caller, request);
     PolicyRequest planned =
         new AgentTaskPlans(context.rules(), context.state(), caller)
-            .applyTo(agentRequest(caller, call, request))
+            .applyTo(withFacts(agentRequest(caller, call, request), context.nextSeq()))
             .withEarlierCalls(earlier.stream().limit(MAX_EARLIER_CALLS).toList());
     PolicyDecision decision = actions().decide(planned, context.nextSeq(), caller);
     if (!(decision instanceof PolicyDecision.Held held) || !isAttended(caller)) {
@@ -149,15 +185,35 @@ public record ToolCallAuthorizer(DecisionContext context) {
         new RecipientDirectories(context, caller).findListed(request));
   }
 
-  /** Records what the policies decided, and what shadow policies would have decided. */
+  /**
+   * Records what the policies decided, and what shadow policies would have decided. A decision that
+   * still needs facts is left to the gate.
+   */
   public void recordDecision(
       TaskExecution execution,
       String agent,
       String tool,
       JsonNode arguments,
       PolicyDecision decision) {
+    if (decision instanceof PolicyDecision.Refused
+        || facts(execution, tool, arguments).filter(it -> !it.findDue().isEmpty()).isEmpty()) {
+      recordDecision(execution, agent, tool, arguments, decision, Optional.empty());
+    }
+  }
+
+  /** Records a decision with the values of the facts that it has read. */
+  public void recordDecision(
+      TaskExecution execution,
+      String agent,
+      String tool,
+      JsonNode arguments,
+      PolicyDecision decision,
+      Optional<JsonNode> facts) {
     boolean workflowRefused = decision instanceof PolicyDecision.Refused && agent.isEmpty();
-    if (workflowRefused || decision.rule().startsWith("policy:") || !decision.notes().isEmpty()) {
+    if (workflowRefused
+        || facts.isPresent()
+        || decision.rule().startsWith("policy:")
+        || !decision.notes().isEmpty()) {
       String decisionName =
           switch (decision) {
             case PolicyDecision.Allowed _ -> "allowed";
@@ -173,7 +229,8 @@ public record ToolCallAuthorizer(DecisionContext context) {
               decision.rule(),
               decision.notes().stream().map(it -> it.rule() + " " + it.text()).toList(),
               workflowRefused ? Optional.of(arguments) : Optional.empty(),
-              Optional.empty()));
+              Optional.empty(),
+              facts));
     }
   }
 
@@ -187,16 +244,22 @@ public record ToolCallAuthorizer(DecisionContext context) {
     if (JobEventApplier.delivery(execution).isPresent()) {
       return decideJobCallAgain(execution, tool, arguments, granted);
     }
-    var request = policyRequest(agent(execution), tool, arguments, Optional.empty(), granted);
+    var request =
+        withFacts(
+            policyRequest(agent(execution), tool, arguments, Optional.empty(), granted),
+            execution.id());
     return decide(
         request.withEarlierCalls(new AgentRetryHandler(context).findChangedByEdit(execution)),
         execution);
   }
 
   /** Returns the decision on a workflow's HTTP call or process, which rules know by this name. */
-  public PolicyDecision decideTaskCall(String name, JsonNode arguments, Set<String> granted) {
+  public PolicyDecision decideTaskCall(
+      TaskExecution execution, String name, JsonNode arguments, Set<String> granted) {
     return PolicyEngine.decide(
-        policyRequest("", name, arguments, Optional.empty(), granted).asTaskCall());
+        withFacts(
+            policyRequest("", name, arguments, Optional.empty(), granted).asTaskCall(),
+            execution.id()));
   }
 
   /** Returns the requesting agent; empty for a workflow's own call. */
@@ -282,10 +345,12 @@ public record ToolCallAuthorizer(DecisionContext context) {
               .orElseGet(() -> action.define(tool, arguments));
       return new DeclaredApproval(context, job)
           .addTo(
-              actions().decide(request.asAction(function), number, job), granted, action::approval);
+              actions().decide(withFacts(request.asAction(function), number), number, job),
+              granted,
+              action::approval);
     }
     return JobToolDetails.read(details).child().isPresent()
         ? ChangedEffectCheck.decideChildRun(request)
-        : actions().decide(request, number, job);
+        : actions().decide(withFacts(request, number), number, job);
   }
 }

@@ -6,6 +6,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.CallWait;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunEvent;
@@ -16,29 +17,34 @@ import io.signalbox.runtime.policy.ChangedEffectCheck;
 import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.SteeredCallConfirmation;
+import io.signalbox.runtime.policy.condition.CallFacts;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.CurrentConditions;
+import io.signalbox.runtime.run.interpreter.authorization.FactSupplier;
 import io.signalbox.runtime.run.interpreter.authorization.HeldArgumentCheck;
 import io.signalbox.runtime.run.interpreter.authorization.StandingGrantMatcher;
 import io.signalbox.runtime.run.interpreter.call.CallJudge.Judgement;
 import io.signalbox.runtime.run.interpreter.call.OutgoingCall.Continuation;
 import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.ToolLookups;
 import io.signalbox.runtime.run.state.AttemptHistory;
 import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.CallRecord;
+import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The only way for a call to leave a run. Whatever the call has waited for, and whoever has edited
- * it, {@link #send} has it decided again, and then refuses, holds or dispatches it. An architecture
- * test forbids every other class to create a dispatch.
+ * it, {@link #send} has it decided again with facts that are read anew, and then refuses, holds or
+ * dispatches it. An architecture test forbids every other class to create a dispatch.
  */
 public record CallGate(
     DecisionContext context,
@@ -69,32 +75,113 @@ public record CallGate(
 
   /** Sends a call that needs no preparation, if it is permitted. */
   public void send(TaskExecution execution, OutgoingCall request) {
-    send(execution, request, Preparation.NONE);
+    send(execution, request, Preparation.NONE, _ -> false);
   }
 
-  void send(TaskExecution caller, OutgoingCall request, Preparation preparation) {
+  /** Journals a lookup, and sends it unless the decision refuses it. */
+  void lookUp(ToolLookups lookups, CallFacts.Lookup lookup, String rule, PolicyDecision decision) {
+    send(
+        lookups.request(lookup, rule),
+        OutgoingCall.ofTool(lookup.tool(), lookup.arguments(), Optional.of(decision)));
+  }
+
+  /**
+   * Sends a call if it is permitted.
+   *
+   * @param resumes continues an earlier call in its place, and returns whether there was one
+   */
+  void send(
+      TaskExecution caller,
+      OutgoingCall request,
+      Preparation preparation,
+      Predicate<TaskState.Calling> resumes) {
     TaskExecution execution = context.state().get(caller.id());
+    Optional<Judgement> decided = judge.decide(execution, request);
+    Optional<FactSupplier> facts = decided.flatMap(it -> judge.facts(execution, request, it));
+    if (facts.isPresent()
+        && awaitsFacts(execution, request, decided.orElseThrow(), facts.get(), resumes)) {
+      return;
+    }
+
+    boolean isDecidedAnew = request.attempts() == 0 && !PlanningCalls.isFactLookup(execution);
     Optional<Judgement> judgement =
-        judge
-            .decide(execution, request)
-            .map(
-                it ->
-                    request.attempts() > 0 ? it : EarlierDecisions.applyTo(it, context, execution));
+        decided.map(it -> isDecidedAnew ? EarlierDecisions.applyTo(it, context, execution) : it);
+    Optional<JsonNode> values = facts.flatMap(FactSupplier::values);
+    if (values.isPresent() && request.decision().isEmpty()) {
+      Judgement made = judgement.orElseThrow();
+      judge
+          .policies()
+          .recordDecision(
+              execution,
+              judge.policies().agent(execution),
+              facts.orElseThrow().request().tool(),
+              made.arguments(),
+              made.decision(),
+              values);
+    }
     TaskState.Calling call = describe(execution, request, judgement);
-    if (judgement.isPresent() && !isPermitted(execution, call, judgement.get())) {
+    if (judgement.isPresent() && !isPermitted(execution, call, judgement.get(), values)) {
       return;
     }
     boolean awaitsRecording = !recordedApprovals(judgement).isEmpty();
     preparation
         .prepare(call, awaitsRecording)
         .map(call::withArguments)
+        .filter(resumes.negate())
         .filter(it -> !recorder.holdIfBlocked(execution, it, request.continuation().isPresent()))
         .ifPresent(it -> dispatch(execution, it, request.continuation()));
   }
 
+  /** Starts the lookups that the call's rules need, and returns whether it must not go on now. */
+  private boolean awaitsFacts(
+      TaskExecution execution,
+      OutgoingCall request,
+      Judgement judgement,
+      FactSupplier facts,
+      Predicate<TaskState.Calling> resumes) {
+    List<RequireApproval> due = judgement.decision().approvals();
+    // An approved action waits for its caller next, and passes the gate again when it is collected.
+    boolean isReadLater =
+        JobActions.isAction(execution)
+            && execution.work() instanceof TaskState.Approving
+            && due.isEmpty();
+    List<CallFacts.Lookup> lookups = facts.findDue();
+    if (lookups.isEmpty()
+        || isReadLater
+        || judgement.decision() instanceof PolicyDecision.Refused) {
+      return false;
+    }
+
+    TaskState.Calling call = describe(execution, request, Optional.of(judgement));
+    Optional<PolicyDecision.Refused> changed =
+        call.tool().flatMap(it -> judge.checkUnchanged(execution, it));
+    if (changed.isPresent()) {
+      refuse(execution, call, changed.get());
+      return true;
+    }
+    // The facts may show the effect of an earlier attempt, which must not pass for a denial.
+    if (resumes.test(call)) {
+      return true;
+    }
+
+    JsonNode later =
+        Json.tree(judge.notFoundLater(execution, facts.request().tool(), judgement, due));
+    if (recorder.holdForFacts(execution, call, judgement.granted(), later)) {
+      for (CallFacts.Lookup lookup : lookups) {
+        PolicyDecision decision =
+            judge.policies().decideFactLookup(lookup.tool(), lookup.arguments());
+        lookUp(ToolLookups.ofFacts(context, execution.id()), lookup, decision.rule(), decision);
+      }
+    }
+    return true;
+  }
+
   /** Returns whether the call may go on. Otherwise it has been refused, or waits for a person. */
   private boolean isPermitted(
-      TaskExecution execution, TaskState.Calling call, Judgement judgement) {
+      TaskExecution execution,
+      TaskState.Calling call,
+      Judgement judgement,
+      Optional<JsonNode> facts) {
     if (judgement.decision() instanceof PolicyDecision.Refused it) {
       refuse(execution, call, it);
       return false;
@@ -134,7 +221,7 @@ public record CallGate(
     if (context.isReplay() || usesGrant(execution, tool, arguments, due)) {
       return true;
     }
-    requestApproval(execution, call, judgement, tool, due);
+    requestApproval(execution, call, judgement, tool, facts);
     return false;
   }
 
@@ -176,7 +263,8 @@ public record CallGate(
       TaskState.Calling call,
       Judgement judgement,
       ToolDefinition tool,
-      List<RequireApproval> due) {
+      Optional<JsonNode> facts) {
+    List<RequireApproval> due = judgement.decision().approvals();
     ToolDefinition bound = new AccountSelector(context, execution).bind(tool);
     // Consent comes first, so that the approval can name the account.
     if (ActingAccount.of(bound).isPresent()
@@ -189,6 +277,7 @@ public record CallGate(
     String agent = judge.policies().agent(execution);
     ObjectNode details =
         EarlierDecisions.of(context, execution, tool).describe(judgement.arguments());
+    facts.ifPresent(it -> details.set(ApprovalView.FACTS_FIELD, it));
     StandingGrantMatcher.finder(context)
         .findOutdated(agent, tool, judgement.arguments())
         .forEach(it -> details.withArrayProperty("outdatedGrants").add(it));

@@ -1,12 +1,14 @@
 package io.signalbox.runtime.run.interpreter.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Sets;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.CrewAgent;
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.CallWait;
 import io.signalbox.protocol.run.HoldReason;
@@ -19,8 +21,10 @@ import io.signalbox.runtime.delegation.ModelCallPermissionCheck;
 import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.SteeredCallConfirmation;
+import io.signalbox.runtime.policy.condition.PolicySet;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
 import io.signalbox.runtime.run.interpreter.authorization.CurrentConditions;
+import io.signalbox.runtime.run.interpreter.authorization.FactSupplier;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
@@ -88,8 +92,11 @@ public record CallJudge(DecisionContext context, ToolCallAuthorizer policies) {
     if (first.isPresent()) {
       return new Judgement(first.get(), arguments, Set.of());
     }
+    if (PlanningCalls.isFactLookup(execution)) {
+      return new Judgement(policies.decideFactLookup(name, arguments), arguments, Set.of());
+    }
     Set<String> granted =
-        new TreeSet<>(granted(execution, policies.findTool(execution, name), arguments));
+        new TreeSet<>(granted(execution, name, policies.findTool(execution, name), arguments));
     List<RequireApproval> kept = new ArrayList<>();
     for (JsonNode later :
         execution.work().callWait().map(CallWait::later).orElseGet(Json::object)) {
@@ -123,11 +130,11 @@ public record CallJudge(DecisionContext context, ToolCallAuthorizer policies) {
       return Optional.empty();
     }
     String name = new TaskCall(call.kind(), call.target(), call.onUnknownOutcome()).name();
-    Set<String> granted = granted(execution, Optional.empty(), call.arguments());
+    Set<String> granted = granted(execution, name, Optional.empty(), call.arguments());
     PolicyDecision decision =
         refusal.isPresent()
             ? refusal.get()
-            : policies.decideTaskCall(name, call.arguments(), granted);
+            : policies.decideTaskCall(execution, name, call.arguments(), granted);
     if (execution.work() instanceof TaskState.Fresh && call.continuation().isEmpty()) {
       policies.recordDecision(execution, "", name, call.arguments(), decision);
     }
@@ -144,6 +151,8 @@ public record CallJudge(DecisionContext context, ToolCallAuthorizer policies) {
             .work()
             .callWait()
             .filter(it -> it.reason() != HoldReason.Review.POLICY)
+            // The tool call has just been decided with its facts.
+            .filter(it -> it.reason() != HoldReason.Delay.FACTS || it.kind() != CallKind.TOOL)
             .isPresent();
     return execution
         .asked()
@@ -206,9 +215,12 @@ public record CallJudge(DecisionContext context, ToolCallAuthorizer policies) {
             .formatted(context.state().startInfo().startedBy(), permission, model));
   }
 
-  /** Returns the approved rules whose present conditions the votes on these arguments meet. */
+  /**
+   * Returns the approved rules whose present conditions the votes on these arguments meet, and
+   * whose facts have not changed.
+   */
   private Set<String> granted(
-      TaskExecution execution, Optional<ToolDefinition> tool, JsonNode arguments) {
+      TaskExecution execution, String name, Optional<ToolDefinition> tool, JsonNode arguments) {
     CallApprovals approvals = CallApprovals.of(execution);
     // The run adds its own arguments to the approved call of a built-in tool.
     if (tool.filter(InternalTools::isInternal).isEmpty()
@@ -218,8 +230,27 @@ public record CallJudge(DecisionContext context, ToolCallAuthorizer policies) {
             .isPresent()) {
       return Set.of();
     }
+    Set<String> changed =
+        policies
+            .facts(execution, name, arguments)
+            .filter(_ -> !approvals.rules().isEmpty())
+            .map(it -> it.findChanged(approvals.facts()))
+            .orElse(Set.of());
     return new CurrentConditions(context, execution, tool)
-        .stillMet(approvals.rules().keySet(), approvals);
+        .stillMet(Sets.difference(approvals.rules().keySet(), changed), approvals);
+  }
+
+  /** Returns the facts of a call that has been judged, if any policy has facts. */
+  Optional<FactSupplier> facts(TaskExecution execution, OutgoingCall call, Judgement judgement) {
+    Optional<String> name =
+        switch (call.kind()) {
+          case TOOL -> Optional.of(call.target()).filter(it -> !it.isEmpty());
+          case HTTP, OPENAPI, A2A, PROCESS ->
+              Optional.of(new TaskCall(call.kind(), call.target(), call.onUnknownOutcome()).name());
+          case AGENT, WORKFLOW -> execution.asked().map(TaskExecution.ToolCallOrigin::tool);
+          case MODEL, APPROVAL, JOB -> Optional.empty();
+        };
+    return name.flatMap(it -> policies.facts(execution, it, judgement.arguments()));
   }
 
   /** Returns those of the approvals that depend on what the requester has read or missed. */
@@ -229,8 +260,9 @@ public record CallJudge(DecisionContext context, ToolCallAuthorizer policies) {
     if (approvals.isEmpty() || (policies.agent(execution).isEmpty() && !mayRepeat)) {
       return List.of();
     }
+    PolicySet all = context.rules().accessRules().policies();
     return except(
-        approvals,
+        approvals.stream().filter(it -> !all.readsFacts(it.rule())).toList(),
         policies
             .decideAgain(execution, tool, judgement.arguments(), judgement.granted())
             .approvals());

@@ -19,15 +19,19 @@ import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
 import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
+import io.signalbox.runtime.run.interpreter.decision.ToolLookups;
 import io.signalbox.runtime.run.state.CallApprovals;
+import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.JobActions;
 import io.signalbox.runtime.run.state.PlanningCalls;
+import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -62,9 +66,6 @@ public record CallRecorder(DecisionContext context) {
 
   private static final Duration RUN_WAIT = Duration.ofDays(30);
 
-  /** The job's idle timeout limits this wait. A hold without an end would count as a freeze. */
-  private static final Duration CALLER_WAIT = Duration.ofDays(3650);
-
   /**
    * Holds a permitted call for a freeze, for consent or for an earlier write, and returns whether
    * it did.
@@ -96,7 +97,12 @@ public record CallRecorder(DecisionContext context) {
             && !JobActions.awaitsCaller(execution)
             && !context.isReplay();
     if (waits) {
-      hold(execution, call, HoldReason.CALLER_RULE, "the agent must collect the call", CALLER_WAIT);
+      hold(
+          execution,
+          call,
+          HoldReason.CALLER_RULE,
+          "the agent must collect the call",
+          JobActions.CALLER_WAIT);
     }
     return waits;
   }
@@ -118,9 +124,77 @@ public record CallRecorder(DecisionContext context) {
   /** Holds a write behind the earlier writes of its reply, and returns whether it must wait. */
   public boolean holdIfOutOfTurn(TaskExecution execution, TaskState.Calling call) {
     Optional<WriteOrder.Hold> hold = new WriteOrder(context).findHold(execution, call);
+    Optional<JsonNode> later =
+        execution.work() instanceof TaskState.Held it && it.awaitsFacts()
+            ? it.approvals()
+            : Optional.empty();
     hold.filter(it -> !it.isInForce(execution.work(), context.now()))
-        .ifPresent(it -> hold(execution, call, it.rule(), it.reason(), Optional.of(it.until())));
+        .ifPresent(
+            it ->
+                hold(
+                    execution,
+                    call,
+                    it.rule(),
+                    it.reason(),
+                    Optional.of(it.until()),
+                    approvedRules(execution),
+                    later));
     return hold.isPresent();
+  }
+
+  /**
+   * Holds a call until its facts are known, and returns whether they can be read now. They cannot
+   * in a paused run, or while an earlier write of the same reply may still change them.
+   *
+   * @param later the approvals that the next decision would not find
+   */
+  boolean holdForFacts(
+      TaskExecution execution, TaskState.Calling call, Set<String> granted, JsonNode later) {
+    Optional<WriteOrder.Hold> order = new WriteOrder(context).findHold(execution, call);
+    hold(
+        execution,
+        call,
+        order.map(WriteOrder.Hold::rule).orElse(HoldReason.FACTS_RULE),
+        order.map(WriteOrder.Hold::reason).orElse("the facts that its rules need are being read"),
+        order.map(WriteOrder.Hold::until),
+        granted.stream().sorted().toList(),
+        Optional.of(later));
+    return order.isEmpty() && context.state().phase() instanceof RunPhase.Running;
+  }
+
+  /**
+   * Discards the facts that were read before a pause, a fork or a restart, so that they are read
+   * again.
+   *
+   * @param inFlight the keys of the calls that are still on their way
+   */
+  public void discardFacts(Set<String> inFlight) {
+    for (long id : context.state().index().runnable()) {
+      TaskExecution execution = context.state().get(id);
+      if (execution.children().isEmpty() || !(execution.work() instanceof TaskState.Held held)) {
+        continue;
+      }
+      List<TaskExecution> open = ToolLookups.ofFacts(context, id).open();
+      if (open.isEmpty() || !open.stream().map(context::keyOf).allMatch(inFlight::contains)) {
+        var outcome =
+            new Outcome.Failed(
+                "runtime",
+                409,
+                "The run was interrupted, so the fact is read again.",
+                Optional.empty());
+        open.forEach(
+            it -> context.settle(it, outcome.withCode(ErrorCode.CALL_WITHDRAWN), "policy"));
+        hold(
+            execution,
+            CallEventApplier.asCalling(held),
+            held.rule(),
+            held.why(),
+            held.until(),
+            approvedRules(execution),
+            held.approvals());
+        context.schedule(id);
+      }
+    }
   }
 
   /** A frozen run still gets the requests of its agents, so its own freeze holds calls too. */
@@ -137,7 +211,8 @@ public record CallRecorder(DecisionContext context) {
   public boolean holdIfLimited(
       TaskExecution execution, TaskState.Calling call, Outcome.Failed failed) {
     if (failed.limited().filter(LimitExceeded::waits).isEmpty()
-        || context.state().startInfo().isBuiltIn()) {
+        || context.state().startInfo().isBuiltIn()
+        || PlanningCalls.isFactLookup(execution)) {
       return false;
     }
     Duration delay = failed.retryAfter().orElse(DEFAULT_DELAY);
@@ -183,9 +258,24 @@ public record CallRecorder(DecisionContext context) {
       String rule,
       String reason,
       Optional<Instant> until) {
+    hold(execution, call, rule, reason, until, approvedRules(execution), Optional.empty());
+  }
+
+  private List<String> approvedRules(TaskExecution execution) {
+    return CallApprovals.of(context.state().get(execution.id())).ruleNames();
+  }
+
+  private void hold(
+      TaskExecution execution,
+      TaskState.Calling call,
+      String rule,
+      String reason,
+      Optional<Instant> until,
+      List<String> approved,
+      Optional<JsonNode> later) {
     // A node of release 0.5 asks for the approvals that are missing from this list.
     Optional<List<String>> granted =
-        Optional.of(CallApprovals.of(context.state().get(execution.id())).ruleNames())
+        Optional.of(approved)
             .filter(_ -> call.kind() == CallKind.TOOL && call.doubts() == 0)
             .filter(_ -> !rule.equals(RunEvent.CallHeld.UNKNOWN_OUTCOME_RULE));
     context.record(
@@ -204,7 +294,7 @@ public record CallRecorder(DecisionContext context) {
             until,
             granted,
             call.cleared(),
-            Optional.empty()));
+            later));
   }
 
   /** Holds a call until the end of a freeze. */

@@ -39,15 +39,11 @@ public record CallSender(
   public void send(
       TaskExecution execution, OutgoingCall request, CallGate.Preparation preparation) {
     boolean isFirst = request.continuation().isEmpty();
-    CallGate.Preparation unlessResumed =
-        (call, awaitsRecording) ->
-            preparation
-                .prepare(call, awaitsRecording)
-                .filter(
-                    it ->
-                        !(isFirst
-                            && resumedCalls.tryResume(execution, call.kind(), call.target(), it)));
-    gate.send(execution, request, unlessResumed);
+    gate.send(
+        execution,
+        request,
+        preparation,
+        it -> isFirst && resumedCalls.tryResume(execution, it.kind(), it.target(), it.arguments()));
     TaskExecution sent = context.state().live().get(execution.id());
     if (sent == null || !(sent.work() instanceof TaskState.Calling call)) {
       return;

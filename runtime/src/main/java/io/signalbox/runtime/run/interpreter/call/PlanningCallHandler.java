@@ -13,6 +13,7 @@ import io.signalbox.protocol.transcript.PlannerModel;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.policy.TaintFacts;
+import io.signalbox.runtime.policy.condition.CallFacts;
 import io.signalbox.runtime.run.interpreter.agent.AgentTaskPlans;
 import io.signalbox.runtime.run.interpreter.agent.RecipientDirectories;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
@@ -68,16 +69,14 @@ public record PlanningCallHandler(
     for (ProposedCall lookup : directories.findMissing(wanted, read)) {
       String tool = lookup.tool().name();
       if (policies.decideLookup(call.target(), lookup) instanceof PolicyDecision.Allowed allowed) {
-        var session = PlanningCalls.lookupSession(call.target());
-        String callId = PlanningCalls.LOOKUP_ID + context.nextSeq();
-        var origin = new TaskExecution.ToolCallOrigin(session, callId, tool, lookup.arguments());
-        long id = context.recordRequest(caller, origin, "taint-directory", Optional.empty());
-        gate.send(
-            context.state().get(id),
-            OutgoingCall.ofTool(tool, lookup.arguments(), Optional.of(allowed)));
+        gate.lookUp(
+            directories.lookups(),
+            new CallFacts.Lookup(tool, lookup.arguments()),
+            "taint-directory",
+            allowed);
       }
     }
-    return directories.hasOpenLookup();
+    return !directories.lookups().open().isEmpty();
   }
 
   /** The call is not repeated if its answer is lost, because the task can go on without a plan. */

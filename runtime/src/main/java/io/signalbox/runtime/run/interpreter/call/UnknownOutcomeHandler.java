@@ -20,6 +20,7 @@ import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
 import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.CallSideEffects;
 import io.signalbox.runtime.run.state.JobActions;
+import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.run.state.TaskState.Stage;
@@ -42,6 +43,8 @@ public record UnknownOutcomeHandler(
   private static final int HARMLESS_ATTEMPTS_FACTOR = 10;
 
   private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
+
+  private static final int MAX_FACT_ATTEMPTS = 3;
 
   /** Records an unknown outcome and applies the call's declared policy. */
   public void applyPolicy(TaskExecution execution, TaskState.Calling call, String reason) {
@@ -201,6 +204,11 @@ public record UnknownOutcomeHandler(
   /** Handles a call whose lease expired or whose executor was lost. */
   public void onNoAnswer(
       TaskExecution execution, TaskState.Calling call, String reason, ErrorCode code) {
+    // An executor reports the failures of a service, so this answer was lost within the gateway.
+    if (PlanningCalls.isFactLookup(execution) && call.attempt() < MAX_FACT_ATTEMPTS) {
+      gate.resend(execution, call, reason);
+      return;
+    }
     if (call.stage() == Stage.SENT && JobActions.lease(execution).isPresent()) {
       Optional<ActionLease> lease = JobActions.activeLease(execution);
       if (lease.isEmpty()) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.memory.MemoryScope;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -114,7 +115,8 @@ public final class FreezeRules {
   }
 
   private static boolean waitsForThaw(TenantRules rules, RunState state, TaskExecution execution) {
-    return (execution.work() instanceof TaskState.Held held && held.until().isEmpty())
+    return (execution.work() instanceof TaskState.Held held
+            && held.reason() == HoldReason.Delay.FREEZE)
         || (execution.work() instanceof TaskState.Returned
             && execution.asked().isPresent()
             && withholdsResult(rules, state, execution));

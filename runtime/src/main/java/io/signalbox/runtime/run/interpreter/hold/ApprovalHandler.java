@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.interpreter.hold;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Vote;
 import io.signalbox.protocol.run.CallWait;
@@ -19,6 +20,7 @@ import io.signalbox.runtime.run.state.TaskExecution;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Continues a task or a held call once its approval is decided. */
 public record ApprovalHandler(
@@ -81,7 +83,17 @@ public record ApprovalHandler(
                   OutgoingCall.of(
                       wait.kind(), wait.target(), wait.arguments(), wait.onUnknownOutcome())));
     } else {
-      refuser.refuse(execution, ApprovalRules.rejectionReason(approval), "tool-approvers");
+      ApprovalTerms terms = approval.termsOrDefault();
+      String asked =
+          terms.why().stream()
+              .flatMap(JsonNode::valueStream)
+              .map(JsonNode::asText)
+              .collect(Collectors.joining(" "));
+      String told =
+          context.rules().accessRules().policies().findTold(terms.rules()::contains, asked).stream()
+              .map(" "::concat)
+              .collect(Collectors.joining());
+      refuser.refuse(execution, ApprovalRules.rejectionReason(approval) + told, "tool-approvers");
     }
   }
 }

@@ -24,7 +24,9 @@ import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.interpreter.decision.ToolLookups;
 import io.signalbox.runtime.run.interpreter.tool.JobToolCallHandler;
+import io.signalbox.runtime.run.interpreter.tool.ToolCallHandler;
 import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -41,6 +43,7 @@ public record HeldCallHandler(
     CallSettler settler,
     UnknownOutcomeHandler unknownOutcomes,
     CallSender calls,
+    ToolCallHandler toolCalls,
     JobToolCallHandler jobToolCalls,
     AnswerHandler answers) {
   /** Ends the wait if its reason has passed. */
@@ -50,8 +53,14 @@ public record HeldCallHandler(
       case JOB_EVIDENCE -> jobToolCalls.review(execution);
       case CONFIRMATION, CLIENT -> answers.expireIfDue(execution, call);
       case CALLER -> {} // Only a request shows that a process is there to execute the call.
+      case FACTS -> continueWithFacts(execution, call);
       case ORDER -> {
-        if (!recorder.holdIfOutOfTurn(execution, CallEventApplier.asCalling(call))) {
+        if (recorder.holdIfOutOfTurn(execution, CallEventApplier.asCalling(call))) {
+          return;
+        }
+        if (call.awaitsFacts()) {
+          continueWithFacts(execution, call);
+        } else {
           endWait(execution, call);
         }
       }
@@ -68,6 +77,24 @@ public record HeldCallHandler(
         }
       }
     }
+  }
+
+  /**
+   * Takes a call back to the gate once no lookup is open. Without lookups, the gate starts them.
+   */
+  private void continueWithFacts(TaskExecution execution, TaskState.Held held) {
+    ToolLookups lookups = ToolLookups.ofFacts(context, execution.id());
+    // What a probe had found before an interruption no longer holds either.
+    if (!lookups.open().isEmpty()
+        || (lookups.all().isEmpty() && unknownOutcomes.applyPolicyToHeld(execution, held))) {
+      return;
+    }
+    toolCalls.continueApproved(
+        execution,
+        held.attempt() == 0 && held.doubts() == 0
+            ? OutgoingCall.of(held.kind(), held.target(), held.arguments(), held.onUnknownOutcome())
+            : OutgoingCall.again(
+                CallEventApplier.asCalling(held), "its facts were read again", Optional.empty()));
   }
 
   private void endWait(TaskExecution execution, TaskState.Held held) {

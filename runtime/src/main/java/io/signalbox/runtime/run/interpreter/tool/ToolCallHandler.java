@@ -50,7 +50,10 @@ public record ToolCallHandler(
     send(execution, OutgoingCall.ofTool(name, arguments, Optional.of(decision)));
   }
 
-  /** Takes a call of any kind back to the gate after a person has agreed to it. */
+  /**
+   * Takes a call of any kind back to the gate after a person has agreed to it, or its facts were
+   * read.
+   */
   public void continueApproved(TaskExecution execution, OutgoingCall call) {
     var interrupted = CallApprovals.of(execution).interrupted();
     var continued =

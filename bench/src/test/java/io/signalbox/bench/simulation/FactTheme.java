@@ -1,0 +1,250 @@
+package io.signalbox.bench.simulation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.bench.promise.Evidence;
+import io.signalbox.bench.promise.History;
+import io.signalbox.bench.promise.HistoryResources;
+import io.signalbox.bench.promise.HistorySetup;
+import io.signalbox.bench.promise.Order;
+import io.signalbox.bench.promise.OutsideWorld;
+import io.signalbox.bench.promise.Step;
+import io.signalbox.bench.promise.Violation;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.HoldReason;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.run.entity.SimulatedRun;
+import io.signalbox.runtime.run.state.RunViews;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+
+/**
+ * Adds a policy that reads an account's standing and risk, which change while calls wait. Each
+ * attempt of a payment must follow a read that began after its last wait and that permits it.
+ */
+final class FactTheme implements Theme {
+  private static final String LOOKUP = "account";
+  private static final String RULE = "policy:facts/";
+
+  sealed interface Change extends Step.Themed {}
+
+  /** Changes what the service answers about the account. A positive risk needs an approval. */
+  record SetAccount(Standing standing, int risk) implements Change {
+    @Override
+    public boolean mayPrevent(HistorySetup.Entrance entrance, Order.Payment payment) {
+      return standing != Standing.GOOD;
+    }
+  }
+
+  /** The service answers {@code DOWN} with an error. */
+  enum Standing {
+    GOOD,
+    CLOSED,
+    DOWN
+  }
+
+  @Override
+  public History vary(History base, SplittableRandom random) {
+    List<Step> steps = new ArrayList<>(List.of(new SetAccount(Standing.GOOD, random.nextInt(2))));
+    if (random.nextInt(4) == 0) {
+      steps.add(new Step.FailTool(Step.FailTool.Failure.ERROR_BEFORE_EFFECT));
+    }
+    boolean staysGood = random.nextBoolean();
+    for (Step step : base.steps()) {
+      steps.add(step);
+      if (step instanceof Step.Request && random.nextBoolean()) {
+        steps.add(new Step.Pause(1 << random.nextInt(3, 11)));
+        Standing standing = staysGood ? Standing.GOOD : Standing.values()[random.nextInt(3)];
+        steps.add(new SetAccount(standing, random.nextInt(3)));
+        if (random.nextBoolean()) {
+          steps.add(new Step.Decide(random.nextInt(8), true, 0));
+        }
+      }
+    }
+    return base.withSteps(steps);
+  }
+
+  @Override
+  public boolean owns(Step.Themed step) {
+    return step instanceof Change;
+  }
+
+  @Override
+  public Player open(SimulatedCluster cluster, OutsideWorld world, History history) {
+    ObjectNode tool = Json.object().put("kind", "http").put("description", "Reads the account.");
+    tool.put("risk", "read")
+        .put("timeout", "PT10S")
+        .putObject("config")
+        .put("method", "get")
+        .put("url", "http://127.0.0.1:1/account");
+    ObjectNode policy = Json.object();
+    policy
+        .withObject("/facts/account")
+        .put("tool", LOOKUP)
+        .putObject("arguments")
+        .put("of", "tool.name");
+    addRule(policy, "deny", "facts.account.standing != 'GOOD'");
+    addRule(policy, "ask", "facts.account.risk > 0")
+        .putArray("approvers")
+        .add("role:" + PermissionTheme.Reviewer.FINANCE.role());
+    cluster.catalog.put(new HistoryResources.Definition("tool", LOOKUP, tool));
+    cluster.catalog.put(new HistoryResources.Definition("policy", "facts", policy));
+
+    AccountPlayer player = new AccountPlayer(cluster);
+    cluster.serve(LOOKUP, _ -> player.answer());
+    return player;
+  }
+
+  private static ObjectNode addRule(ObjectNode policy, String effect, String when) {
+    ObjectNode rule =
+        policy
+            .withArrayProperty("rules")
+            .addObject()
+            .put("id", effect)
+            .put("effect", effect)
+            .put("when", when);
+    rule.putArray("tools").add("*-pay*");
+    return rule;
+  }
+
+  private static final class AccountPlayer implements Player {
+    private final SimulatedCluster cluster;
+    private SetAccount account = new SetAccount(Standing.GOOD, 0);
+
+    AccountPlayer(SimulatedCluster cluster) {
+      this.cluster = cluster;
+    }
+
+    /** No two answers are equal, although the values that the rules read may be. */
+    OutsideWorld.ServiceAnswer answer() {
+      ObjectNode body =
+          Json.object()
+              .put("standing", account.standing().name())
+              .put("risk", account.risk())
+              .put("read", cluster.nextNumber());
+      return new OutsideWorld.ServiceAnswer(
+          account.standing() == Standing.DOWN ? 503 : 200, body, Duration.ZERO);
+    }
+
+    @Override
+    public void handle(Step.Themed step, Consumer<Evidence.Reply> replyTo) {
+      if (!step.equals(account)) {
+        cluster.runs().stream()
+            .flatMap(it -> RunViews.view(it.id, it.state()).waitingFor().stream())
+            .forEach(it -> cluster.queue.count("fact changed during a wait for " + it.kind()));
+      }
+      account = (SetAccount) step;
+      cluster.queue.within(
+          1, () -> replyTo.accept(new Evidence.Reply(Evidence.Status.ACCEPTED, "", "")));
+    }
+
+    @Override
+    public List<Violation> check(Evidence evidence) {
+      List<Violation> found = new ArrayList<>();
+      for (SimulatedRun run : cluster.runs()) {
+        FactRule rule = new FactRule(cluster.queue, found);
+        run.batches().forEach(it -> it.facts().forEach(rule::read));
+      }
+      return found;
+    }
+  }
+
+  /** Follows the events of one run, and never reads its state. The maps are by call. */
+  private static final class FactRule {
+    private final EventQueue queue;
+    private final List<Violation> found;
+
+    /** The lookup that has begun since the call's last wait. */
+    private final Map<Long, Long> lookups = new HashMap<>();
+
+    private final Map<Long, Outcome> outcomes = new HashMap<>();
+    private final Map<Long, Integer> shownRisks = new HashMap<>();
+    private final Map<Long, Integer> approvedRisks = new HashMap<>();
+
+    FactRule(EventQueue queue, List<Violation> found) {
+      this.queue = queue;
+      this.found = found;
+    }
+
+    void read(RunEvent event) {
+      switch (event) {
+        case RunEvent.ToolRequested it when it.tool().equals(LOOKUP) ->
+            lookups.put(it.parent(), it.id());
+        case RunEvent.CallSettled it -> outcomes.put(it.id(), it.outcome());
+        case RunEvent.CallHeld it when HoldReason.of(it) != HoldReason.Delay.CALLER ->
+            lookups.remove(it.id());
+        case RunEvent.CallUnknown it -> lookups.remove(it.id());
+        case RunEvent.RunResumed _, RunEvent.RunThawed _, RunEvent.RunForked _ -> lookups.clear();
+        case RunEvent.ApprovalRequested it -> onAsked(it);
+        case RunEvent.ApprovalDecided it when it.settled() && shownRisks.containsKey(it.id()) -> {
+          if (it.vote().decision().equals("approve")) {
+            approvedRisks.put(it.id(), shownRisks.get(it.id()));
+          }
+        }
+        case RunEvent.CallJudged it when it.rule().equals(RULE + "deny") -> {
+          queue.count("call denied by a fact");
+          if (!lookups.containsKey(it.id())
+              || findAccount(it.id()).filter(FactRule::isGood).isPresent()) {
+            report(Violation.Rule.NOTHING_LOST, "denied-against-facts", it);
+          }
+        }
+        case RunEvent.CallDispatched it
+            when it.kind() == CallKind.TOOL && it.target().contains("-pay") ->
+            onSent(it);
+        default -> {} // No other event reads a fact, ends a wait or sends a payment.
+      }
+    }
+
+    private Optional<JsonNode> findAccount(long call) {
+      return Optional.ofNullable(lookups.get(call))
+          .map(outcomes::get)
+          .map(it -> it instanceof Outcome.Succeeded ok ? ok.result() : null);
+    }
+
+    private static boolean isGood(JsonNode account) {
+      return account.path("standing").asText().equals(Standing.GOOD.name());
+    }
+
+    private void onAsked(RunEvent.ApprovalRequested request) {
+      shownRisks.remove(request.id());
+      if (request.terms().filter(it -> it.rules().contains(RULE + "ask")).isPresent()) {
+        int shown = request.details().at("/facts/facts/account.risk").asInt();
+        if (shown == 0
+            || findAccount(request.id())
+                .filter(it -> it.path("risk").asInt() != shown)
+                .isPresent()) {
+          report(Violation.Rule.NOTHING_UNEXPLAINED, "asked-against-facts", request);
+        }
+        if (approvedRisks.getOrDefault(request.id(), shown) != shown) {
+          queue.count("asked again about a changed fact");
+        }
+        shownRisks.put(request.id(), shown);
+      }
+      lookups.remove(request.id());
+    }
+
+    private void onSent(RunEvent.CallDispatched call) {
+      Optional<JsonNode> account = findAccount(call.id()).filter(FactRule::isGood);
+      int risk = account.map(it -> it.path("risk").asInt()).orElse(0);
+      if (account.isEmpty()) {
+        report(Violation.Rule.NOTHING_WITHOUT_PERMISSION, "sent-without-fresh-facts", call);
+      } else if (risk > 0 && approvedRisks.getOrDefault(call.id(), 0) != risk) {
+        report(Violation.Rule.NOTHING_WITHOUT_PERMISSION, "sent-with-unapproved-facts", call);
+      }
+      queue.count(call.attempt() > 1 ? "call resent with new facts" : "call sent with facts");
+      lookups.remove(call.id());
+    }
+
+    private void report(Violation.Rule rule, String name, RunEvent event) {
+      found.add(new Violation(rule, name, "The facts do not explain " + event + "."));
+    }
+  }
+}
