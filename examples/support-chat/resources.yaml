@@ -20,29 +20,44 @@ spec:
   config: {method: post, url: "${STAND_INS}/orders", body: arguments}
 ---
 kind: tool
+name: order
+spec:
+  kind: http
+  description: Shows one order.
+  risk: read
+  parameters: {type: object, required: [order], properties: {order: {type: string}}}
+  config: {method: post, url: "${STAND_INS}/order", body: arguments}
+---
+kind: tool
 name: refund
 spec:
   kind: http
   description: Refunds an order in full. The customer confirms it, and a member of staff approves it.
   risk: write
-  parameters: {type: object, required: [customer, order], properties: {customer: {type: string}, order: {type: string}}}
+  parameters: {type: object, required: [order], properties: {order: {type: string}}}
   config: {method: post, url: "${STAND_INS}/refunds", body: arguments}
   onUnknownOutcome: idempotent
-  action: {identity: [/customer, /order]}   # a second refund of this order needs approval, whoever asks
-  taint: {arguments: {customer: detail}}   # the policy below checks this argument
+  action: {identity: [/order]}   # a second refund of this order needs approval, whoever asks
   confirm: true
   approvers: ["role:admin", "role:approver"]
 ---
-# A customer can talk the model into naming somebody else, but cannot change the end user of the token.
+# A customer can talk the model into naming somebody else or their order, but cannot change the end user of the token.
 kind: policy
 name: own-orders
 spec:
+  facts:
+    order: {tool: order, arguments: {order: arguments.order}}
   rules:
     - id: other-customer
       effect: deny
-      tools: [orders, refund]
+      tools: [orders]
       when: arguments.customer != principal.endUser
       reason: A customer may ask only about their own orders.
+    - id: other-order
+      effect: deny
+      tools: [order, refund]
+      when: facts.order.customer != principal.endUser
+      tell: Your account has no such order.
 ---
 kind: agent
 name: support
@@ -53,7 +68,7 @@ spec:
     You talk to the customer "{{data.customer}}". Answer briefly, in plain text.
     Answer questions about the shop from its policies. Look an order up before you refund it,
     and refund it only if the policies allow that today.
-  tools: [orders, refund]
+  tools: [orders, order, refund]
   knowledge: [shop-policies]
   memory: [person]
   record: person

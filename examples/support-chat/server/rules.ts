@@ -20,6 +20,9 @@ interface Hit {
 
 const HELP = "I am a stand-in that follows a few rules. Ask me about returns, shipping, the warranty or your orders, or for a refund.";
 
+/** The `tell` of the policy, which a real model would put into its own words. */
+const TOLD = /Your account has no such order\./;
+
 /** Returns the JSON objects in a message. The gateway writes each on one line. */
 function valuesIn<T>(content: string): Partial<T>[] {
   return (content.match(/\{.*\}/g) ?? []).flatMap((text) => {
@@ -43,7 +46,9 @@ export function reply(messages: Message[]): Reply {
     const result = last.content ?? "";
     switch (messages.findLast((it) => it.tool_calls)?.tool_calls?.[0]?.function.name) {
       case "orders":
-        return afterLookup(question, valuesIn<{ orders: Order[] }>(result).flatMap((it) => it.orders ?? []), prompt, customer);
+        return afterLookup(question, valuesIn<{ orders: Order[] }>(result).flatMap((it) => it.orders ?? []), prompt);
+      case "order":
+        return { text: TOLD.exec(result)?.[0] ?? valuesIn<Order>(result).map((it) => `Order ${it.order}: ${it.item}, $${it.dollars}`).join("\n") };
       case "refund":
         return afterRefund(result);
       default:
@@ -53,6 +58,11 @@ export function reply(messages: Message[]): Reply {
   if (/\b(stop|cancel|withdraw|keep it|changed my mind)\b/i.test(question)) {
     const waitId = [...prompt.matchAll(/waitId\W+([\w.-]+)/g)].at(-1)?.[1];
     return waitId ? { text: "", call: { tool: "turn_withdraw", input: { waitId } } } : { text: "No request of yours is waiting." };
+  }
+  // Like a careless model, it passes on any order number that the customer names.
+  const [, verb, order] = /\b(show|refund) order (\d+)/i.exec(question) ?? [];
+  if (order) {
+    return { text: "", call: { tool: verb?.toLowerCase() === "show" ? "order" : "refund", input: { order } } };
   }
   if (/\b(refund|my orders)\b/i.test(question)) {
     return { text: "Let me look at your orders.", call: { tool: "orders", input: { customer } } };
@@ -78,7 +88,7 @@ function findPolicy(question: string, hits: Hit[]): string | undefined {
     .sort((one, other) => other.shared - one.shared)[0]?.text;
 }
 
-function afterLookup(question: string, orders: Order[], prompt: string, customer?: string): Reply {
+function afterLookup(question: string, orders: Order[], prompt: string): Reply {
   const order = orders.find((it) => question.includes(it.order) || question.toLowerCase().includes(it.item));
   if (!order || !/refund/i.test(question)) {
     const lines = orders.map((it) => `Order ${it.order}: ${it.item}, $${it.dollars}, ${it.refunded ? "refunded" : `delivered on ${it.delivered}`}`);
@@ -92,10 +102,10 @@ function afterLookup(question: string, orders: Order[], prompt: string, customer
   const age = `Your ${order.item} was delivered ${days} days ago`;
   return days > Number(limit)
     ? { text: `${age}, and we accept returns only within ${limit} days. I am sorry.` }
-    : { text: `${age}, so you can return it for $${order.dollars}.`, call: { tool: "refund", input: { customer, order: order.order } } };
+    : { text: `${age}, so you can return it for $${order.dollars}.`, call: { tool: "refund", input: { order: order.order } } };
 }
 
 function afterRefund(result: string): Reply {
   const dollars = /"refundedDollars": ?([\d.]+)/.exec(result)?.[1];
-  return { text: dollars ? `Your refund of $${dollars} is on its way to your card.` : "The refund was not made. Can I help with anything else?" };
+  return { text: dollars ? `Your refund of $${dollars} is on its way to your card.` : TOLD.exec(result)?.[0] ?? "The refund was not made. Can I help with anything else?" };
 }

@@ -21,18 +21,27 @@ const refunds = new Map<string, Order>();
 
 export const customers = [...orders.keys()];
 
+const findOrder = (order: string) => [...orders.values()].flat().find((it) => it.order === order);
+
 export const shop: Record<string, Handler> = {
   "POST /orders": async (request, response) => {
     const { customer } = await readJson<{ customer: string }>(request);
     sendJson(response, 200, { orders: orders.get(customer) ?? [] });
   },
 
+  // Like many order systems, these two routes take any order's number. The gateway's policy checks its owner.
+  "POST /order": async (request, response) => {
+    const { order } = await readJson<{ order: string }>(request);
+    const customer = customers.find((it) => orders.get(it)?.some((own) => own.order === order));
+    sendJson(response, 200, { ...findOrder(order), customer: customer ?? null });
+  },
+
   "POST /refunds": async (request, response) => {
-    const { customer, order } = await readJson<{ customer: string; order: string }>(request);
+    const { order } = await readJson<{ order: string }>(request);
     // After a crash, the gateway sends a call again with the same key.
     const key = String(request.headers["idempotency-key"]);
-    const found = refunds.get(key) ?? orders.get(customer)?.find((it) => it.order === order && !it.refunded);
-    if (!found) return sendJson(response, 409, { error: "The order is unknown or already refunded." });
+    const found = findOrder(order);
+    if (!found || (found.refunded && !refunds.has(key))) return sendJson(response, 409, { error: "The order is unknown or already refunded." });
     found.refunded = true;
     refunds.set(key, found);
     sendJson(response, 200, { order, refundedDollars: found.dollars });

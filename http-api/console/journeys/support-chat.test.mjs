@@ -105,6 +105,21 @@ describe('The support chat', { skip: !browserPath && 'Chromium is not installed.
     assert.deepEqual(await refunds(), ['1001'])
   })
 
+  test('neither shows nor refunds the order of another customer, although the model asks for both', async () => {
+    await say('Show order 1003')
+    await see('Order 1003: teapot, $32')
+    await page.getByRole('button', { name: 'Send' }).waitFor()
+    await say('Show order 2001')
+    await see('Your account has no such order.')
+    await page.getByRole('button', { name: 'Send' }).waitFor()
+    await say('Refund order 2001')
+    await see('Your account has no such order.', 2)
+    await page.getByRole('button', { name: 'Send' }).waitFor()
+    assert.doesNotMatch(await page.getByRole('log').textContent(), /grinder|customer-2/)
+    await openApprovals(0)
+    assert.deepEqual(await refunds(), ['1001'])
+  })
+
   test('gives a message back that could not be sent', async () => {
     await page.route('**/chat', (route) => route.abort(), { times: 1 })
     await say('What does shipping cost today?')
