@@ -3,9 +3,22 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { assertAccessible, assertAccessibleAtBothWidths } from './accessibility.mjs'
 import { CUSTOMERS } from './brokenShop.mjs'
+import { until } from './environment.mjs'
 import { keyboard as user } from './input.mjs'
+import { serve } from './standIns.mjs'
 
 const card = (page, name) => page.locator('section', { has: page.locator('h2', { hasText: name }) })
+
+/** Types only the start of a name, so that the picker must offer it. */
+async function choose(page, label, name) {
+  const field = page.getByRole('combobox', { name: label })
+  // Scrolling closes the list, and its event arrives with the next frame.
+  await field.focus()
+  await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))))
+  await field.pressSequentially(name.slice(0, -3))
+  await page.getByRole('option', { name }).click()
+  await field.press('Tab')
+}
 
 export const problemJourneys = {
   async 'the home page leads to a problem with its suspect, examples and customers'({ env, page }) {
@@ -36,8 +49,11 @@ export const problemJourneys = {
 
   async 'a problem is muted, resolved and reopened, and lists its runs'({ env, page }) {
     await page.goto(`${env.url}/problems`)
-    await page.getByRole('list', { name: 'Problems' }).waitFor()
-    await assertAccessible(page, 'problems')
+    const row = page.getByRole('listitem').filter({ hasText: 'payout:' })
+    await row.getByText(/The token has expired/).waitFor()
+    await row.getByText('Nobody was told').waitFor()
+    await page.getByText('lena@example.com and 11 other customers').waitFor()
+    await assertAccessibleAtBothWidths(page, 'problems')
     await user.press(page, 'link', /^returns:/)
     for (const [action, state] of [
       ['Mute', 'Muted'],
@@ -138,5 +154,120 @@ export const problemJourneys = {
       await user.fill(page, 'Edit …', [[/^Fails when/, condition]], 'Save')
       assert.equal((await env.run('count')).status, status)
     }
+  },
+
+  async 'a lead chooses the team’s channel, which is told of an outage once'({ env, shop }) {
+    const notices = []
+    const url = await serve((_, body) => (notices.push(body), [200, {}]))
+    await env.request('PUT', '/v1/secrets/alerts', { value: 'secret-of-the-stand-in' })
+    await env.request('PUT', '/v1/channels/sellers-alerts', { kind: 'webhook', config: { url, secret: 'alerts' } })
+    await env.request('PUT', '/v1/roles/treasurer', { permissions: ['approval:decide'] })
+    await env.request('PUT', '/v1/teams/sellers', { leads: ['user:ida'], tools: ['bank.pay'] })
+    const keyOf = async (principal) => (await env.request('POST', '/v1/keys', { principal })).secret
+    const page = await env.signedIn(await keyOf('user:ida'))
+    try {
+      await page.goto(`${env.url}/teams/sellers`)
+      await user.press(page, 'button', 'Choose channels …')
+      await choose(page, 'Channels', 'sellers-alerts')
+      await assertAccessible(page, 'team-channels')
+      await user.press(page, 'button', 'Save')
+      await page.getByText('are announced in sellers-alerts.').waitFor()
+
+      shop.isBankDown = true
+      const key = await keyOf('service:sellers/shop')
+      for (const name of ['bonus', 'rebate']) {
+        await env.workflow(name, ["pay: { call: tool, with: { tool: bank.pay, arguments: { order: '${ .order }' } } }"])
+        for (const [index, onBehalfOf] of CUSTOMERS.slice(0, 3).entries()) {
+          const body = {
+            workflow: { namespace: 'default', name },
+            input: { order: 100 * name.length + index },
+            onBehalfOf,
+          }
+          await env.request('POST', '/v1/runs?wait=PT30S', body, key)
+        }
+      }
+      await until('the team is told', () => notices.length > 0)
+      await page.goto(`${env.url}/problems?team=sellers`)
+      await page.getByText('6 runs to repair').waitFor()
+      await user.press(page, 'link', /bonus.*rebate|rebate.*bonus/)
+      await page.getByText('Channel sellers-alerts', { exact: true }).waitFor()
+      await assertAccessibleAtBothWidths(page, 'problem-outage')
+      assert.equal(notices.length, 1)
+
+      await page.goto(`${env.url}/workflows/default/bonus`)
+      await user.press(page, 'button', /^Pay/)
+      await choose(page, 'Approvers', 'role:treasurer')
+      await choose(page, 'Notification channels', 'sellers-alerts')
+      await assertAccessible(page, 'editor-names')
+    } finally {
+      await page.context().close()
+    }
+  },
+
+  async 'a waiting run is sent again once a person has checked it'({ env, page }) {
+    const shipped = []
+    let isDown = true
+    const url = await serve((_, { order }) =>
+      isDown ? [503, { error: 'The carrier is overloaded.' }] : (shipped.push(order), [200, {}]),
+    )
+    await env.request('PUT', '/v1/tools/carrier.ship', {
+      kind: 'http',
+      description: 'Ships an order',
+      risk: 'write',
+      config: { method: 'post', url },
+    })
+    await env.workflow('dispatch', ['ship: { call: tool, with: { tool: carrier.ship, arguments: { order: 7 } } }'])
+    await env.request('POST', '/v1/runs', { workflow: { namespace: 'default', name: 'dispatch' } })
+    await until('the run is unfinished', async () =>
+      (await env.request('GET', '/v1/problems?tool=carrier.ship')).items.some(({ unfinishedRuns }) => unfinishedRuns),
+    )
+    isDown = false
+    await page.goto(env.url)
+    await user.press(page, 'link', /dispatch:/)
+    await user.press(page, 'button', 'Repair …')
+    await page.getByText('{"order":7}').waitFor()
+    assert.ok(await page.getByRole('button', { name: 'Repair', exact: true }).isDisabled())
+    await assertAccessible(page, 'repair-waiting')
+    await page.getByRole('checkbox', { name: /outcome is unknown/ }).press('Space')
+    await user.press(page, 'button', 'Repair 1 run')
+    await card(page, 'The repair is complete').getByText('1 repaired').waitFor()
+    assert.deepEqual(shipped, [7])
+  },
+
+  async 'a crew is repaired after its model’s outage, but not after it has given up'({ env, page }) {
+    let isDown = true
+    const choices = [{ index: 0, finish_reason: 'stop', message: { role: 'assistant', content: 'Done.' } }]
+    const url = await serve(() =>
+      isDown
+        ? [401, { error: { message: 'The key is wrong.' } }]
+        : [200, { id: 'c', object: 'chat.completion', choices, usage: { prompt_tokens: 9, completion_tokens: 1 } }],
+    )
+    await env.request('PUT', '/v1/providers/other', { kind: 'openai', baseUrl: `${url}/v1`, apis: ['chat'] })
+    await env.request('PUT', '/v1/agents/editor', { role: 'Editor', model: 'other/small' })
+    await env.request('PUT', '/v1/crews/digest', {
+      members: ['editor'],
+      tasks: [{ name: 'edit', member: 'editor', description: 'Edit the digest.' }],
+    })
+    const workflow = { namespace: 'crews', name: 'digest' }
+    await env.request('POST', '/v1/runs?wait=PT30S', { workflow, input: { topic: 'News' } })
+    const [{ id }] = await until('the crew is unfinished', async () => {
+      const { items } = await env.request('GET', '/v1/problems?agent=editor&unfinished=true')
+      return items.length > 0 && items
+    })
+    isDown = false
+    await page.goto(`${env.url}/problems/${id}`)
+    await user.press(page, 'button', 'Repair …')
+    await user.press(page, 'button', 'Repair 1 run')
+    await card(page, 'The repair is complete').getByText('1 repaired').waitFor()
+
+    await page.goto(env.url)
+    await user.press(page, 'link', /^weekly-report/)
+    await user.press(page, 'button', 'Repair …')
+    await page
+      .getByRole('dialog')
+      .getByText(/start the crew again/)
+      .waitFor()
+    assert.ok(await page.getByRole('button', { name: 'Repair', exact: true }).isDisabled())
+    await assertAccessible(page, 'repair-crew')
   },
 }

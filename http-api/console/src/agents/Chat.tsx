@@ -35,7 +35,7 @@ export function Chat({ agent, session, open }: { agent: string; session: string;
     onSettled: () => cache.invalidateQueries(),
   })
   const name = session || (say.variables?.to ?? '')
-  const { data } = useQuery({
+  const { data, isLoading } = useQuery({
     ...read('/v1/agents/{name}/sessions/{session}', { path: { name: agent, session: name }, query }), enabled: name !== '', retry: false,
     refetchInterval: ({ state }) => (say.isPending || state.data?.status === 'busy' ? 1_500 : 15_000),
   })
@@ -60,7 +60,7 @@ export function Chat({ agent, session, open }: { agent: string; session: string;
   return (
     <section className={css.chat} aria-label="Session">
       {data?.replay && <Notice>This session belongs to <Link to="/runs/$id" params={{ id: data.replay }}>a replay</Link>, so it is read-only.</Notice>}
-      {turns.length === 0 && !data?.replay && !say.isPending && <p className="quiet">No messages yet. Send one to start the session.</p>}
+      {turns.length === 0 && !data?.replay && !say.isPending && <p className="quiet">{isLoading ? 'Loading …' : 'No messages yet. Send one to start the session.'}</p>}
       {turns.length > 0 && turns[0]!.role !== 'user' && <p className="quiet">This session is long, so only its newest messages are shown.</p>}
       <ConversationView entries={[...entries, ...unsent]} focus={focus} live />
       {turns.some(isTruncated) && <p><Button isDisabled={exported.isPending} onPress={() => exported.mutate()}>Load the full text of long messages</Button></p>}

@@ -1,6 +1,4 @@
-import { useQuery } from '@tanstack/react-query'
-import { read } from '../api/gateway'
-import { useApproverChoices, useNameChoices } from '../forms/useChoices'
+import { useApproverChoices, useChannelChoices } from '../forms/useChoices'
 import { MultiPicker } from '../ui/Picker'
 import css from './Form.module.css'
 
@@ -18,7 +16,5 @@ export function ArgumentPicker({ names, ...props }: Props & { names: string[] })
 
 /** Chooses the channels that an approval step notifies. */
 export function ChannelPicker(props: Props) {
-  const { error } = useQuery(read('/v1/channels', { query: { limit: 1 } }))
-  const empty = error ? `The channels cannot be listed, so type a channel’s name. ${error.message}` : undefined
-  return <div className={css.picker}><MultiPicker {...props} options={useNameChoices('/v1/channels')} allowCustom empty={empty} /></div>
+  return <div className={css.picker}><MultiPicker {...props} options={useChannelChoices()} allowCustom empty="There is no channel yet. An administrator creates one under Settings." /></div>
 }

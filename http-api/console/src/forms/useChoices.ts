@@ -1,4 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
+import { read } from '../api/gateway'
 import { fetchAll } from '../api/lists'
 import type { Choice } from '../ui/Picker'
 
@@ -40,9 +41,16 @@ export function useNamespaceChoices(): string[] {
   return [...new Set(useItems('/v1/workflows').map(({ namespace = '' }) => namespace))]
 }
 
+/** Authors and leads get these names without the right to read the definitions. */
+const useNames = () => useQuery(read('/v1/me/choices')).data ?? { roles: [], channels: [] }
+
+export function useChannelChoices(): string[] {
+  return [...new Set([...useNames().channels, ...useItems('/v1/channels').map(({ name = '' }) => name)])]
+}
+
 /** Lists the defined roles and those that keys have, since an approver's role needs no definition. */
 export function useRoleChoices(): string[] {
-  const defined = useItems('/v1/roles').map(({ name = '' }) => name)
+  const defined = [...useNames().roles, ...useItems('/v1/roles').map(({ name = '' }) => name)]
   return [...new Set(['admin', ...defined, ...useItems('/v1/keys').flatMap(({ roles = [] }) => roles)])].toSorted()
 }
 

@@ -8,7 +8,7 @@ import { useViewer } from '../api/viewer'
 import { useAwaitsConnection, WaitingRuns } from '../connections/WaitingRuns'
 import { mayOpenConversation } from '../calls/access'
 import { OpenProblems, RunsToRepair } from '../problems/ProblemList'
-import { useOpenProblems, useRareUnfinished } from '../problems/queries'
+import { useOpenProblems, useOtherUnfinished } from '../problems/queries'
 import { SetupPrompt } from '../setup/SetupPrompt'
 import { isSkipped, SETUP_PERMISSIONS } from '../setup/useInventory'
 import { StatusBadge } from '../ui/StatusBadge'
@@ -62,7 +62,7 @@ export default function HomePage() {
   const offersModels = isDeveloper && (viewer.teams.length > 0 || questions.length === 0)
   const isNew = offersModels && latest?.length === 0
   const problems = useOpenProblems()
-  const unfinished = useRareUnfinished()
+  const unfinished = useOtherUnfinished()
   const open = problems.items.length
   const pending = questions.length > 0 && `${number(questions.length)} ${questions.length === 1 ? 'approval is' : 'approvals are'} waiting for you`
   const title = open > 0 ? `${problems.hasMore ? 'More than ' : ''}${number(open)} ${open === 1 ? 'problem is' : 'problems are'} open`

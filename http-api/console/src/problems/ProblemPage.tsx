@@ -16,7 +16,7 @@ import { TextWithCode } from '../ui/TextWithCode'
 import { moment } from '../ui/time'
 import { heading } from '../workflow/names'
 import { Customers } from './Customers'
-import { badgeOf, isDegradation, isTaintHold, STATES, type Problem } from './describe'
+import { badgeOf, describeTold, isDegradation, isTaintHold, STATES, type Problem } from './describe'
 import { Examples } from './Examples'
 import { ProblemChart } from './ProblemChart'
 import css from './Problems.module.css'
@@ -64,7 +64,9 @@ function ProblemView({ id }: { id: string }) {
           title={`Dismiss ${countOf(problem.unfinishedRuns, 'unfinished run')}?`}
           act="Dismiss and resolve"
           stop
-          send={() => unwrap(gateway.PATCH('/v1/problems/{id}', { params, body: { state: 'resolved' } }))}
+          send={() =>
+            unwrap(gateway.PATCH('/v1/problems/{id}', { params, body: { state: 'resolved', dismissAll: true } }))
+          }
         >
           <p>Their work stays undone, and later repairs leave them out. To finish them, repair the problem first.</p>
         </ActionDialog>
@@ -84,9 +86,14 @@ function ProblemView({ id }: { id: string }) {
     >
       <RefreshError error={error} />
       {change.error && <Notice tone="failure">{change.error.message}</Notice>}
-      {problem.state !== 'open' && (
-        <Notice tone={isResolved ? 'success' : 'warning'}>{EXPLANATIONS[problem.state]}</Notice>
+      {isResolved && problem.unfinishedRuns ? (
+        <Notice>The failures have ended, but their runs are still unfinished. Repair or dismiss them.</Notice>
+      ) : (
+        problem.state !== 'open' && (
+          <Notice tone={isResolved ? 'success' : 'warning'}>{EXPLANATIONS[problem.state]}</Notice>
+        )
       )}
+      {problem.told?.length === 0 && <NoChannel team={problem.team} />}
       <Facts problem={problem} />
       <RepairProgress problem={id} />
       <ProblemChart problem={problem} />
@@ -97,10 +104,25 @@ function ProblemView({ id }: { id: string }) {
   )
 }
 
+function NoChannel({ team }: { team?: string }) {
+  return (
+    <Notice>
+      Nobody was told when this problem opened.{' '}
+      {team ? (
+        <>
+          A lead can choose a channel on <Link href={`/teams/${encodeURIComponent(team)}`}>the team’s page</Link>.
+        </>
+      ) : (
+        'Work without a team is announced in the channel named “problems”, which an administrator can create.'
+      )}
+    </Notice>
+  )
+}
+
 function Facts({ problem }: { problem: Problem }) {
-  const { subject, target, team, rule, runs, unfinishedRuns, openings } = problem
-  const fact = (name: string, value: ReactNode) => (
-    <div>
+  const { subjects = [problem.subject], target, team, rule, runs, unfinishedRuns, openings, told, error } = problem
+  const fact = (name: string, value: ReactNode, key = name) => (
+    <div key={key}>
       <dt>{name}</dt>
       <dd>{value}</dd>
     </div>
@@ -110,7 +132,7 @@ function Facts({ problem }: { problem: Problem }) {
       {fact(
         'State',
         <span role="status">
-          <StatusBadge small {...badgeOf(problem)} word={STATES[problem.state]} />
+          <StatusBadge small {...badgeOf(problem)} {...(problem.state === 'open' && { word: STATES.open })} />
         </span>,
       )}
       {fact('Since', moment(problem.since))}
@@ -124,10 +146,14 @@ function Facts({ problem }: { problem: Problem }) {
           </Link>,
         )}
       {!!unfinishedRuns && fact('To repair', countOf(unfinishedRuns, 'run'))}
-      {subject.kind !== 'team' && fact(heading(subject.kind), <ResourceLink {...subject} />)}
+      {subjects
+        .filter(({ kind }) => kind !== 'team')
+        .map((it) => fact(heading(it.kind), <ResourceLink {...it} />, it.kind + it.name))}
       {target && fact(heading(target.kind), <ResourceLink {...target} />)}
       {rule && fact('Rule', rule)}
       {team && fact('Team', team)}
+      {told && fact('Told', describeTold(told))}
+      {error && fact('Latest error', error.text)}
     </dl>
   )
 }

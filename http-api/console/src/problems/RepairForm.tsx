@@ -14,8 +14,7 @@ import { RepairRuns } from './RepairRuns'
 
 /** Previews a repair, and then starts it. */
 export function RepairButton({ problem }: { problem: Problem }) {
-  // An agent's runs are mostly chats, which cannot be repaired.
-  const look = problem.state !== 'resolved' && ['workflow', 'crew'].includes(problem.subject.kind) ? 'main' : 'plain'
+  const look = problem.unfinishedRuns ? 'main' : 'plain'
   return (
     <DialogButton button="Repair …" look={look} size="large">
       <RepairForm problem={problem} />
@@ -23,7 +22,7 @@ export function RepairButton({ problem }: { problem: Problem }) {
   )
 }
 
-function RepairForm({ problem: { id, subject } }: { problem: Problem }) {
+function RepairForm({ problem: { id, subject, subjects = [] } }: { problem: Problem }) {
   const [version, setVersion] = useState('')
   const [resendUnknown, setResendUnknown] = useState(false)
   const versions = useVersions(subject)
@@ -66,7 +65,7 @@ function RepairForm({ problem: { id, subject } }: { problem: Problem }) {
           Remove the cause first. The repair tries one run and then the others, and it stops if the failure returns.
         </p>
       )}
-      {versions.length > 1 && (
+      {versions.length > 1 && subjects.length <= 1 && (
         <SelectInput
           label="Version"
           none="Keep each run’s version"

@@ -1,5 +1,7 @@
 import type { Schemas } from '../api/gateway'
+import { countOf } from '../ui/quantities'
 import type { State } from '../ui/StatusBadge'
+import { moment } from '../ui/time'
 
 export type Problem = Schemas['ProblemGroup']
 export type ProblemDetail = Schemas['ProblemDetail']
@@ -36,6 +38,7 @@ export function badgeOf(problem: Problem): { state: State; word: string } {
       state: isDegradation(problem) ? 'caution' : 'failed',
       word: isTaintHold(problem) ? 'Often held' : KINDS[problem.kind],
     }
+  if (problem.state === 'resolved' && problem.unfinishedRuns) return { state: 'caution', word: 'Ended' }
   return { state: problem.state === 'resolved' ? 'done' : 'waits', word: STATES[problem.state] }
 }
 
@@ -45,4 +48,30 @@ export function describeChange({ kind, name, version, previousVersion }: Change)
   return previousVersion === undefined
     ? `${resource} was created`
     : `${resource} changed from version ${previousVersion} to ${version}`
+}
+
+/** Names the runs, the customers and the team that a problem concerns. */
+export function describeExtent({ runs, since, team, customerCount = 0, latestCustomers = [] }: Problem): string {
+  const [latest] = latestCustomers
+  const others = customerCount > 1 ? ` and ${countOf(customerCount - 1, 'other customer')}` : ''
+  return [`${countOf(runs, 'run')} since ${moment(since)}`, latest && latest + others, team && `Team ${team}`]
+    .filter(Boolean)
+    .join(' · ')
+}
+
+export function describeTrend({ stepSeconds, runs }: NonNullable<Problem['trend']>): string {
+  const unit = stepSeconds === 3600 ? 'hour' : 'day'
+  const all = runs.reduce((sum, count) => sum + count, 0)
+  return `${countOf(runs.at(-1) ?? 0, 'run')} in the last ${unit}, and ${all.toLocaleString('en')} in ${countOf(runs.length, unit)}`
+}
+
+const DELIVERIES = { delivered: '', pending: ' (not delivered yet)', failed: ' (the delivery failed)' }
+
+/** Says who received a problem's latest notice. */
+export function describeTold(told: NonNullable<Problem['told']>): string {
+  const names = told.map(
+    ({ channel, person, delivery }) =>
+      `${person ? `${person.replace(/^user:/, '')} through ` : 'Channel '}${channel}${DELIVERIES[delivery]}`,
+  )
+  return names.join(', ') || 'Nobody'
 }

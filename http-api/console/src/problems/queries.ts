@@ -1,24 +1,38 @@
 import { useQuery } from '@tanstack/react-query'
 import { read } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
+import type { Problem } from './describe'
 
 export const REFRESH_MS = 10_000
+export const SHOWN_PROBLEMS = 5
 
 export type ResourceKind = 'agent' | 'tool' | 'provider'
+type Filter = Partial<Record<ResourceKind, string>>
 
 /** Loads the open problems that the user may see. */
-export function useOpenProblems(filter: Partial<Record<ResourceKind, string>> = {}) {
+export function useOpenProblems(filter: Filter = {}) {
   const enabled = usePermissions()('run:read')
   const query = read('/v1/problems', { query: { ...filter, state: 'open', limit: 100 } })
   const { data, error, isLoading } = useQuery({ ...query, enabled, refetchInterval: REFRESH_MS })
   return { items: data?.items ?? [], hasMore: !!data?.nextCursor, error, isLoading }
 }
 
-/** Loads the problems that are too rare to open, but have runs to repair. */
-export function useRareUnfinished() {
+/** Loads the problems that are rare or have ended, but have runs to repair. */
+export function useOtherUnfinished() {
   const enabled = usePermissions()('run:read')
-  const query = read('/v1/problems', { query: { state: 'watching', unfinished: true, limit: 100 } })
-  return useQuery({ ...query, enabled, refetchInterval: REFRESH_MS }).data?.items ?? []
+  const query = read('/v1/problems', { query: { unfinished: true, limit: 200 } })
+  const { data } = useQuery({ ...query, enabled, refetchInterval: REFRESH_MS })
+  return data?.items.filter(({ state }) => state === 'watching' || state === 'resolved') ?? []
+}
+
+/** Returns the first few problems of a filter. Their overviews take longer, and are added when they arrive. */
+export function useOverviews(problems: Problem[], filter: Filter & { state?: 'open'; unfinished?: boolean }) {
+  const shown = problems.slice(0, SHOWN_PROBLEMS)
+  // The open problems come first in every list.
+  const limit = filter.state ? SHOWN_PROBLEMS : 4 * SHOWN_PROBLEMS
+  const query = read('/v1/problems', { query: { ...filter, overview: true, limit } })
+  const { data } = useQuery({ ...query, enabled: shown.length > 0, refetchInterval: REFRESH_MS })
+  return shown.map((problem) => ({ ...data?.items.find(({ id }) => id === problem.id), ...problem }))
 }
 
 /** Loads the last 24 hours of one resource. With `inList`, the rows of a list share one request. */

@@ -24,6 +24,7 @@ import { describeAmount } from './amounts'
 import { AllowanceForm, Members } from './Members'
 import { ServiceKeyForm } from './ServiceKeyForm'
 import { currentLeads, type Team } from './team'
+import { TeamChannels } from './TeamChannels'
 import { TeamForm } from './TeamForm'
 import { FreezeTeam, TeamFreezes } from './TeamFreezes'
 import { useTeamBudget } from './useTeamBudget'
@@ -72,6 +73,7 @@ export default function TeamPage() {
       <Card title="Access" lead={!may('admin:team:write') && 'An administrator sets these.'}>
         <Fields value={{ leads: list(currentLeads(team).map(shortName)), groups: list(team.groups), models: list(team.models), tools: list(team.tools), budget: describeBudget(team) }} />
       </Card>
+      <TeamChannels team={team} mayWrite={leads || may('admin:team:write')} />
       {oversees && <Members team={team} mayWrite={leads || may('admin:team:write')} />}
       {(leads || may('admin:key:read')) && (
         <Card title="Keys" actions={writesKeys && <DialogButton button="New service key …" look="plain"><ServiceKeyForm team={team} done={setIssued} /></DialogButton>}>

@@ -41,7 +41,7 @@ const CALLS: Record<string, Field[]> = {
     field('with.title', 'Title', 'long', wanted), field('with.approvers', 'Approvers', 'people', wanted), field('with.details', 'Details', 'values', wanted),
     field('with.data', 'Fields that the approver can edit', 'values', wanted), field('with.schema', 'Schema of those fields', 'parts', { hint: 'A JSON Schema with titles, choices and limits' }),
     field('with.expires', 'Expires after', 'time', wanted), field('with.onReject', 'If rejected or expired', 'text', { ...wanted, choices: { fail: 'fail this step', continue: 'continue with the decision' } }),
-    field('with.quorum', 'Required approvals', 'number'), field('with.escalate', 'Escalation', 'parts', { hint: "Adds approvers after a time, such as [{ after: PT4H, to: ['role:admin'] }]." }), field('with.notify', 'Notification channels', 'channels'),
+    field('with.quorum', 'Required approvals', 'number'), field('with.escalate', 'Escalation', 'parts', { hint: "Adds approvers after a time, such as [{ after: PT4H, to: ['role:admin'] }]." }), field('with.notify', 'Notification channels', 'channels', wanted),
   ],
   http: [
     field('with.method', 'Method', 'text', { ...wanted, choices: { get: 'get', post: 'post', put: 'put', patch: 'patch', delete: 'delete', head: 'head' } }),

@@ -29,6 +29,9 @@ final class ProblemsCommand extends PageCommand {
   @Option(names = "--unfinished", description = "List only problems that have runs to repair.")
   private boolean unfinished;
 
+  @Option(names = "--overview", description = "Also show each problem's error and customers.")
+  private boolean overview;
+
   @Override
   protected int execute(GatewayClient client) throws CliException {
     if (!id.equals("list")) {
@@ -38,7 +41,8 @@ final class ProblemsCommand extends PageCommand {
     QueryString query =
         QueryString.empty()
             .with("state", state)
-            .with("unfinished", Optional.of("true").filter(_ -> unfinished));
+            .with("unfinished", Optional.of("true").filter(_ -> unfinished))
+            .with("overview", Optional.of("true").filter(_ -> overview));
     // Scripts read the columns, so only the new option adds one.
     String[] columns =
         unfinished
@@ -47,7 +51,13 @@ final class ProblemsCommand extends PageCommand {
     return showPage(
         getPage(client, "/v1/problems", query),
         "No problems were found.",
-        it -> printItems(it.valueStream().toList(), "", columns));
+        it -> {
+          if (overview) {
+            it.forEach(problem -> print(problem, out));
+          } else {
+            printItems(it.valueStream().toList(), "", columns);
+          }
+        });
   }
 
   static String path(String id) {
@@ -58,6 +68,19 @@ final class ProblemsCommand extends PageCommand {
     out.printFields(problem, "{id}  {state}  {title}");
     out.printFields(problem, "{summary}");
     out.printFields(problem, "runs      {runs:count} from {since:time} to {lastAt:time}");
+    if (problem.has("error")) {
+      out.printFields(problem, "error     {error/text}");
+    }
+    if (problem.path("customerCount").asLong() > 0) {
+      out.printFields(problem, "customers {customerCount:count}");
+    }
+    if (problem.has("told") && problem.path("told").isEmpty()) {
+      out.println("told      nobody, because the team had no channel");
+    }
+    for (JsonNode it : problem.path("told")) {
+      String person = it.has("person") ? "{person} through " : "";
+      out.printFields(it, "told      " + person + "{channel} ({delivery})");
+    }
     if (problem.path("unfinishedRuns").asLong() > 0) {
       out.printFields(
           problem,
@@ -65,6 +88,11 @@ final class ProblemsCommand extends PageCommand {
     }
     if (problem.path("dismissedRuns").asLong() > 0) {
       out.printFields(problem, "dismissed {dismissedRuns:count}");
+    }
+    if (problem.path("closedRuns").asLong() > 0) {
+      out.printFields(
+          problem,
+          "closed    {closedRuns:count} unfinished, which a repair still sends unless you add --dismiss");
     }
     for (JsonNode it : problem.path("diff")) {
       out.printFields(it, "changed   {pointer}: %s -> %s", it.path("from"), it.path("to"));
@@ -101,13 +129,15 @@ final class ProblemsCommand extends PageCommand {
     }
   }
 
-  @CommandLine.Command(
-      name = "resolve",
-      description = "Close a problem until it returns, and dismiss its unfinished runs.")
+  @CommandLine.Command(name = "resolve", description = "Close a problem until it returns.")
   static final class CloseCommand extends ShowCommand {
+    @Option(names = "--dismiss", description = "Also give up its unfinished runs.")
+    private boolean dismiss;
+
     @Override
     JsonNode send(GatewayClient client, String path) throws CliException {
-      return client.patch(path, CliJson.object().put("state", "resolved"));
+      ObjectNode body = CliJson.object().put("state", "resolved");
+      return client.patch(path, dismiss ? body.put("dismissAll", true) : body);
     }
   }
 

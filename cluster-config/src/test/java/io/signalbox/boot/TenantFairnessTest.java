@@ -8,6 +8,7 @@ import io.signalbox.boot.catalog.TestCatalogs;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.approval.NotificationChannel;
+import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.EventBacklog;
@@ -189,7 +190,8 @@ class TenantFairnessTest {
     new WorkflowScheduler(
             DATABASE.database(),
             SettingsBinder.bind(SETTINGS.getConfig("schedules"), ScheduleSettings.class),
-            ClusterSharding.get(KIT.system()))
+            ClusterSharding.get(KIT.system()),
+            RefusalQueue.of(KIT.system()))
         .start(new BackgroundLoops(KIT.system()));
     assertThat(tenants(STARTED, 5)).contains("many", "few");
   }

@@ -118,6 +118,7 @@ class AuthorizationMatrixJourney {
           "POST /v1/search",
           "GET /v1/budgets",
           "GET /v1/me/clients",
+          "GET /v1/me/choices",
           "GET /v1/me/readings",
           "GET /v1/me/keys",
           "GET /v1/me/connections",

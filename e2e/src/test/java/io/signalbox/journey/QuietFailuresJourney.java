@@ -93,20 +93,111 @@ class QuietFailuresJourney {
   }
 
   @Test
-  void anOutageOpensAtItsFifthFailureInAnyWorkflowAndIsAnnouncedOnce() throws Exception {
+  void anOutageIsOneProblemWhoseRepairCoversEveryWorkflow() throws Exception {
     putTool(admin, outside, "bank", "write", "ask");
-    for (String name : List.of("bank-a", "bank-b")) {
+    List<String> names = List.of("bank-a", "bank-b", "bank-c");
+    for (String name : names) {
       admin.deploy(name, "do: [%s]".formatted(step("bank")));
-      admin.ended(admin.start(name, ""));
-      admin.ended(admin.start(name, ""));
+      admin.ended(admin.start(name, "input: {n: %s}".formatted(name)));
     }
-    problems.awaitIdle();
-    assertThat(problems.list("tool=bank&state=watching")).hasSize(2);
-    admin.ended(admin.start("bank-a", ""));
-    admin.ended(admin.start("bank-b", ""));
-    problems.awaitIdle();
-    assertThat(problems.list("tool=bank&state=open")).hasSize(2);
+    problems.await("tool=bank&state=watching", it -> it.path("runs").asInt() == 3);
+    admin.ended(admin.start("bank-a", "input: {n: 4}"));
+    admin.ended(admin.start("bank-b", "input: {n: 5}"));
+    JsonNode problem = problems.await("tool=bank", it -> it.has("openedAt"));
+    assertThat(problem.path("title").asText()).contains("and 2 others: bank fails");
+    for (String name : names) {
+      assertThat(problems.list("workflow=journey/" + name))
+          .extracting(it -> it.path("id").asText() + it.at("/subject/name").asText())
+          .containsExactly(problem.path("id").asText() + "journey/" + name);
+    }
     assertThat(countNotices("journey/bank-")).containsExactly(1L);
+    String path = "/v1/problems/" + problem.path("id").asText() + "/repair";
+    assertThat(admin.post(path, "{dryRun: true}").json().findValuesAsText("action"))
+        .hasSize(5)
+        .containsOnly("continue");
+  }
+
+  @Test
+  void failuresBetweenWhichTheToolWorksAreNoOutage() throws Exception {
+    putTool(admin, outside, "post", "write", "ask");
+    outside.on("/post", it -> Said.json(it.body().contains("post-good") ? 200 : 401, "{}"));
+    for (String name : List.of("post-a", "post-good", "post-b")) {
+      admin.deploy(name, "do: [%s]".formatted(step("post")));
+      admin.ended(admin.start(name, "input: {n: %s}".formatted(name)));
+      problems.awaitIdle();
+    }
+    assertThat(problems.list("tool=post")).hasSize(2);
+  }
+
+  @Test
+  void aLeadChoosesTheChannelAndSeesWhoWasToldButNoErrorOfAPersonsRun() throws Exception {
+    String team = "{leads: ['user:ida'], members: ['user:max'], tools: [ship]%s}";
+    admin.put("/v1/teams/ship", team.formatted("")).expect(201);
+    String channel = "{url: '%s/notices', secret: hook}".formatted(outside.url());
+    admin.put("/v1/channels/dock", "{kind: webhook, config: %s}".formatted(channel)).expect(201);
+    putTool(admin, outside, "ship", "write", "ask");
+    outside.on("/ship", _ -> Said.json(422, "{\"error\":\"carrier account suspended\"}"));
+    Client lead = admin.keyFor("user:ida", "");
+    assertThat(lead.get("/v1/me/choices").json().path("channels").toString()).contains("dock");
+    admin.put("/v1/roles/viewer", "permissions: ['run:read', 'tool:none:call']").expect(201);
+    assertThat(admin.keyFor("service:viewer", "viewer").get("/v1/me/choices").json())
+        .allMatch(JsonNode::isEmpty);
+    lead.put("/v1/teams/ship", team.formatted(", warn: {percent: 99}")).problem(403);
+    lead.put("/v1/teams/ship", team.formatted(", warn: {channels: [problems]}")).expect(201);
+    lead.put("/v1/teams/ship", team.formatted(", warn: {channels: [dock]}")).expect(201);
+    assertThat(
+            admin
+                .put("/v1/teams/ship?keepLeadChanges=true", team.formatted(""))
+                .json()
+                .at("/warn/channels/0")
+                .asText())
+        .isEqualTo("dock");
+
+    admin.deploy("ship", "do: [%s]".formatted(step("ship")));
+    Client shop = admin.keyFor("service:ship/shop", "");
+    for (int i = 0; i < 5; i++) {
+      shop.ended(shop.start("ship", "input: {n: %d}\nonBehalfOf: c%d".formatted(i, i % 4)));
+    }
+    JsonNode row =
+        problems.await(
+            "team=ship&overview=true",
+            it -> it.at("/told/0/delivery").asText().equals("delivered"));
+    assertThat(row.path("told")).isEqualTo(Client.yaml("[{channel: dock, delivery: delivered}]"));
+    assertThat(row.at("/error/text").asText()).contains("carrier account suspended");
+    assertThat(row.path("customerCount").asInt()).isEqualTo(4);
+    assertThat(row.at("/trend/runs/23").asInt()).isEqualTo(5);
+    assertThat(problems.list("team=ship")).noneMatch(it -> it.has("error"));
+
+    admin.put("/v1/teams/ship", team.formatted(", warn: {channels: [problems]}")).expect(201);
+    lead.put("/v1/teams/ship", team.formatted("")).problem(403);
+
+    admin.put("/v1/access-settings", "{separation: teams}");
+    try {
+      Client member = admin.keyFor("user:max", "");
+      member.ended(member.start("ship", "input: {n: 9}"));
+      JsonNode problem = problems.await("team=ship", it -> it.path("runs").asInt() == 6);
+      String path = "/v1/problems/" + problem.path("id").asText();
+      String own = member.get(path).expect(200).json().at("/error/run").asText();
+      for (Client other : List.of(lead, admin)) {
+        assertThat(other.get(path).json().at("/error/run").asText()).isNotEmpty().isNotEqualTo(own);
+      }
+    } finally {
+      admin.put("/v1/access-settings", "{separation: 'off'}");
+    }
+  }
+
+  @Test
+  void aRefusedStartAndAHookWithoutItsSecretAreAnnounced() throws Exception {
+    admin.deploy("lost", "schedule: {every: PT1H}\ndo: [{note: {set: {n: 1}}}]");
+    problems.sql(
+        "update schedule set next_at = now(), claimed_until = now(), digest = 'gone' where name = 'lost'");
+    admin.put("/v1/teams/bare", "{}").expect(201);
+    admin.put("/v1/hooks/bare", "{type: github, secret: missing, teams: [bare]}").expect(201);
+    admin.as("").post("/v1/hooks/bare", "{}").problem(503);
+    problems.await("team=bare", it -> it.has("openedAt"));
+    problems.await("workflow=journey/lost", it -> it.has("openedAt"));
+    assertThat(countNotices("hook:bare cannot use its secret", "journey/lost was not started"))
+        .containsExactly(1L, 1L);
   }
 
   @Test
@@ -168,9 +259,11 @@ class QuietFailuresJourney {
     }
     problems.awaitIdle();
     problems.sql(
-        "update approval_view set requested_at = now() - interval '3 minutes'; update schedule set last_at = now() - interval '6 minutes' where kind = 'after'");
+        "update approval_view set requested_at = now() - interval '10 seconds'; update schedule set last_at = now() - interval '6 minutes' where kind = 'after'");
 
-    problems.await("workflow=journey/blocked", it -> it.has("openedAt"));
+    for (String name : List.of("vacant", "short", "blocked")) {
+      problems.await("workflow=journey/" + name, it -> it.has("openedAt"));
+    }
     assertThat(
             countNotices(
                 "journey/vacant waits for an approval that lacks approvers",

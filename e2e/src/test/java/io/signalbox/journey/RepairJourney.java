@@ -78,7 +78,7 @@ class RepairJourney {
       client.deploy("payment", "do: [" + step("pay") + "]");
       client.deploy(
           "order",
-          "do: [{child: {run: {workflow: {namespace: journey, name: payment, version: latest, input: {n: '${ .n }'}}}}}]");
+          "do: [{child: {run: {workflow: {namespace: journey, name: payment, version: latest}}}}]");
       String problem = fail("order", "payment", 2);
       shop.on("/", _ -> Said.json(200, "{}"));
       CliSession cli = CliSession.of(client, data);

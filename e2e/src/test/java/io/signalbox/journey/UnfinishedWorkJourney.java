@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
-import io.signalbox.runtime.storage.Sql;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -42,7 +41,7 @@ class UnfinishedWorkJourney {
   }
 
   @Test
-  void aProblemStaysOpenUntilItsRunsAreFinishedOrDismissed(@TempDir Path data) throws Exception {
+  void aProblemHoldsItsRunsUntilTheyAreFinishedOrDismissed(@TempDir Path data) throws Exception {
     define("held");
     start("held", "a", "b", "c", "d", "e");
     String id = awaitUnfinished("held", 5).path("id").asText();
@@ -67,20 +66,87 @@ class UnfinishedWorkJourney {
         update call_total set at = at - interval '1 hour' where target = 'tool:held'
         """
             .formatted(id));
-    Eventually.get("the failures have ended", () -> isStoredAsResolved(id), it -> it);
-    assertThat(awaitUnfinished("held", 3).path("state").asText()).isEqualTo("open");
-    assertThat(problems.list("tool=held&state=resolved")).isEmpty();
+    problems.await("tool=held&state=resolved", it -> it.path("unfinishedRuns").asInt() == 3);
 
     retry("held-d");
     retry("held-e");
     awaitUnfinished("held", 1);
-    assertThat(cli.run("problems", "resolve", id).expect(0)).contains("resolved", "dismissed 1");
+    assertThat(cli.run("problems", "resolve", id).expect(0))
+        .contains("resolved", "closed    1")
+        .doesNotContain("dismissed");
     assertThat(problems.list("tool=held&unfinished=true")).isEmpty();
     assertThat(admin.run("held-b").path("status").asText()).isEqualTo("faulted");
     Eventually.get(
         "each dismissal is audited",
         () -> admin.get("/v1/audit?target=problem:" + id).json().path("items"),
         it -> it.size() == 3);
+  }
+
+  @Test
+  void aResolvedProblemCanBeRepairedUnlessItsRunsWereDismissed(@TempDir Path data)
+      throws Exception {
+    define("late");
+    start("late", "a", "b", "c");
+    String id = awaitUnfinished("late", 3).path("id").asText();
+    patch(admin, id, "{state: resolved}").expect(200);
+    awaitUnfinished("late", 0);
+    patch(admin, id, "{state: open}").expect(200);
+    awaitUnfinished("late", 3);
+    patch(admin, id, "{state: resolved}").expect(200);
+    patch(admin, id, "{dismiss: [late-a]}").expect(200);
+    List<String> sent = accept("late");
+    awaitRepair(id, "{exclude: [late-c]}");
+    assertThat(sent).containsExactly("b");
+    CliSession.of(admin, data).run("problems", "resolve", id, "--dismiss").expect(0);
+    problems.awaitIdle();
+    repair(id, "{}").problem(409);
+  }
+
+  @Test
+  void aRepairInProgressSendsNoRunThatIsDismissedMeanwhile() throws Exception {
+    define("gone");
+    start("gone", "a", "b", "c");
+    String id = awaitUnfinished("gone", 3).path("id").asText();
+    List<String> sent = accept("gone");
+    String rule = "{rules: [{id: trial, effect: ask, tools: [gone], approvers: ['role:admin']}]}";
+    admin.put("/v1/policies/trial", rule).expect(201);
+    repair(id, "{}").expect(202);
+    String approval = admin.waiting("gone-a", "approval").at("/waitingFor/0/id").asText();
+    admin.send("DELETE", "/v1/policies/trial", "").expect(204);
+
+    patch(admin, id, "{state: resolved}").expect(200);
+    assertThat(admin.get(pathOf(id)).json().at("/counts/skipped").asInt()).isZero();
+    patch(admin, id, "{dismissAll: true}").expect(200);
+    admin.post("/v1/approvals/" + approval + "/decisions", "decision: approve").expect(200);
+    Eventually.get(
+        "the repair has ended", () -> admin.get(pathOf(id)).json(), it -> it.has("endedAt"));
+    assertThat(sent).containsExactly("a");
+  }
+
+  @Test
+  void aChildWhoseHandlerRaisedGoesBackToItsCall() throws Exception {
+    putTool(admin, shop, "charge", "write", "ask");
+    putTool(admin, shop, "thank", "write", "ask");
+    List<String> thanked = accept("thank");
+    admin.deploy(
+        "charge",
+        "do: [{safe: {try: [%s], catch: {do: [{quit: {raise: {error: {type: 'https://example.com/declined', status: 402}}}}]}}}]"
+            .formatted(step("charge")));
+    admin.deploy(
+        "checkout",
+        "do: [{child: {run: {workflow: {namespace: journey, name: charge, version: latest, input: {n: '${ .n }'}}}}}, %s]"
+            .formatted(step("thank")));
+    start("checkout", "a", "b");
+    String id = awaitUnfinished("charge", 2).path("id").asText();
+    assertThat(awaitRepair(id, "{}").path("detail").asText()).contains("has returned");
+    assertThat(shop.received("/charge")).hasSize(3);
+    List<String> charged = accept("charge");
+    problems.awaitIdle();
+    assertThat(problems.list("workflow=journey/checkout")).isEmpty();
+    assertThat(repair(id, "{dryRun: true}").json().findValuesAsText("n")).containsExactly("a", "b");
+    assertThat(awaitRepair(id, "{}").at("/counts/repaired").asInt()).isEqualTo(2);
+    assertThat(charged).containsExactlyInAnyOrder("a", "b");
+    assertThat(thanked).containsExactlyInAnyOrder("a", "b");
   }
 
   @Test
@@ -171,7 +237,8 @@ class UnfinishedWorkJourney {
   }
 
   @Test
-  void aWaitingRunIsSentAgainOnlyOnRequestAndWithThePermission() throws Exception {
+  void aWaitingRunIsSentAgainOnlyOnRequestAndWithThePermission(@TempDir Path data)
+      throws Exception {
     define("bank");
     shop.on("/bank", _ -> Said.json(500, "{}"));
     admin.deploy(
@@ -180,7 +247,7 @@ class UnfinishedWorkJourney {
     start("bank", "a1", "a2");
     admin.start("order", "id: order-b\ninput: {n: b}");
     String id = awaitUnfinished("bank", 3).path("id").asText();
-    assertThat(awaitRepair(id, "{}").at("/counts/skipped").asInt()).isEqualTo(3);
+    repair(id, "{}").problem(409);
     admin
         .put("/v1/roles/fixer", "permissions: ['run:read', 'run:retry', 'tool:bank:call']")
         .expect(201);
@@ -200,13 +267,15 @@ class UnfinishedWorkJourney {
     assertThat(shop.received("/bank")).hasSize(4);
     List<String> paid = accept("bank");
     problems.awaitIdle();
-    assertThat(awaitRepair(id, "{resendUnknown: true}").at("/counts/repaired").asInt())
-        .isEqualTo(2);
+    // The exit code reports the third run, which is left out as a duplicate.
+    assertThat(
+            CliSession.of(admin, data).run("problems", "repair", id, "--resend-unknown").expect(1))
+        .contains("2 of 3 repaired");
     assertThat(paid).containsExactlyInAnyOrder("a", "b");
   }
 
   @Test
-  void aCrewIsRepairedFromTheMemberWhoseToolFailed() throws Exception {
+  void aCrewIsRepairedFromTheMemberWhoseToolFailed(@TempDir Path data) throws Exception {
     putTool(admin, shop, "book", "write", "ask");
     shop.on(
         "/chat",
@@ -230,7 +299,10 @@ class UnfinishedWorkJourney {
         .expect(201);
     String id = awaitUnfinished("book", 1).path("id").asText();
     List<String> booked = accept("book");
-    awaitRepair(id, "{}");
+    CliSession cli = CliSession.of(admin, data);
+    assertThat(cli.run("problems", "repair", id, "--dry-run").expect(0))
+        .contains("arguments of tool book: {\"n\":\"trip\"}");
+    cli.run("problems", "repair", id).expect(0);
     assertThat(booked).containsExactly("trip");
     admin.completed("trip");
   }
@@ -301,11 +373,6 @@ class UnfinishedWorkJourney {
 
   private JsonNode awaitUnfinished(String tool, int runs) throws Exception {
     return problems.await("tool=" + tool, it -> it.path("unfinishedRuns").asInt() == runs);
-  }
-
-  private static boolean isStoredAsResolved(String id) {
-    String sql = "select from problem where id = ? and state = 'resolved'";
-    return GATEWAY.database().database().callOrRefuse(it -> Sql.exists(it, sql, id));
   }
 
   private static Client.Reply patch(Client by, String problem, String yaml) throws Exception {

@@ -47,6 +47,7 @@ unrelated:
     /v1/me/clients: GET
     /v1/me/clients/{id}: DELETE
     /v1/me: GET
+    /v1/me/choices: GET
     /v1/me/readings: GET
     /v1/session: POST DELETE
     /v1/session/start: GET

@@ -110,7 +110,11 @@ final class ApiEndpoints {
     ModelRunAuthorizer modelRuns =
         new ModelRunAuthorizer(dependencies.models(), shared.threads(), dependencies.blobs());
     var hooks =
-        new WebhookDirectory(settings.hooks(), modules.catalog(), dependencies.connections());
+        new WebhookDirectory(
+            settings.hooks(),
+            modules.catalog(),
+            dependencies.connections(),
+            RefusalQueue.of(system));
     var kinds = dependencies.resourceKinds().with(new HookKind(hooks));
     RestEndpoints rest =
         new RestEndpoints(
@@ -139,8 +143,7 @@ final class ApiEndpoints {
             rest.endpoints(modules),
             mcp.endpoints(modules, starter, jobs, decisions, streamLimiter, cookie::publicUrl),
             new JobRoutes(jobs, extensions.replayer().orElse(JobReplayer.ABSENT)).endpoints(),
-            new WebhookRoutes(hooks, slack.publisher(), clock, slack, RefusalQueue.of(system))
-                .endpoints(),
+            new WebhookRoutes(hooks, slack.publisher(), clock, slack).endpoints(),
             models.endpoints(),
             new UpgradeRoutes(dependencies.upgrade(), audit).endpoints(),
             new UnsafeStateRoutes(modules, shared.people(), dependencies.unsafeStates())

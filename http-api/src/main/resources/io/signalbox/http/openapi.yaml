@@ -101,6 +101,15 @@ paths:
       responses:
         "200": {description: The caller's identity and permissions., content: {application/json: {schema: {$ref: "#/components/schemas/Me"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/me/choices:
+    get:
+      operationId: listMyChoices
+      summary: List the names of roles and channels
+      description: The lists are empty unless the caller leads a team or may write workflows.
+      tags: [keys]
+      responses:
+        "200": {description: The names., content: {application/json: {schema: {type: object, required: [roles, channels], properties: {roles: {type: array, items: {type: string}}, channels: {type: array, items: {type: string}}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/me/readings:
     get:
       operationId: listMyReadings
@@ -587,6 +596,7 @@ paths:
       parameters:
         - {name: state, in: query, schema: {enum: [open, watching, muted, resolved]}}
         - {name: unfinished, in: query, description: Whether the problem has runs to repair., schema: {type: boolean}}
+        - {name: overview, in: query, description: "Adds `error`, `trend`, `customerCount`, `latestCustomers` and `told` to as many rows as three seconds allow.", schema: {type: boolean}}
         - {name: team, in: query, schema: {type: string}}
         - {name: agent, in: query, schema: {type: string}}
         - {name: workflow, in: query, description: A workflow in the form `NAMESPACE/NAME`., schema: {type: string}}
@@ -610,7 +620,7 @@ paths:
     patch:
       operationId: updateProblem
       summary: Mute, resolve or reopen a problem, or dismiss its runs
-      description: A muted problem never notifies. A resolved one notifies again when it returns, and its unfinished runs are dismissed. The caller must lead the team, or control all affected runs.
+      description: A muted problem never notifies. A resolved one notifies again when it returns. Its runs no longer count as unfinished, and a repair covers them only until it returns. The caller must lead the team, or control all affected runs.
       tags: [runs]
       requestBody:
         required: true
@@ -620,7 +630,8 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                state: {enum: [open, muted, resolved], description: It is required unless `dismiss` names a run.}
+                state: {enum: [open, muted, resolved], description: It is required unless runs are dismissed.}
+                dismissAll: {type: boolean, description: Dismisses all unfinished runs.}
                 dismiss: {type: array, maxItems: 1000, items: {type: string}, description: The unfinished runs that need no repair. Other IDs are ignored.}
       responses:
         "200": {description: The problem., content: {application/json: {schema: {$ref: "#/components/schemas/ProblemGroup"}}}}
@@ -7966,18 +7977,28 @@ components:
         summary: {type: string}
         state: {enum: [open, watching, muted, resolved], description: A problem is `watching` while it is too rare for a notice.}
         kind: {enum: [failure, denial, limit, fallback, stuck, latency, cost]}
-        code: {type: string, description: "The error code, or the kind if there is no error. Taint holds that people approve have `taint_hold`, and the `summary` says how to end them. Quiet failures can have `key_expired`, `key_revoked`, `no_approver` and `blocked_schedule`."}
+        code: {type: string, description: "The error code, or the kind if there is no error. Taint holds that people approve have `taint_hold`, and the `summary` says how to end them. Quiet failures can have `key_expired`, `key_revoked`, `hook_secret_unusable`, `start_refused`, `no_approver` and `blocked_schedule`."}
         rule: {type: string}
         team: {type: string}
         subject: {type: object, required: [kind, name], properties: {kind: {enum: [agent, workflow, crew, key, team]}, name: {type: string}}}
+        subjects: {type: array, description: "All subjects, of which an outage has several. The first is `subject`.", items: {type: object, required: [kind, name], properties: {kind: {enum: [agent, workflow, crew, key, team]}, name: {type: string}}}}
         target: {type: object, required: [kind, name], properties: {kind: {enum: [tool, model, step]}, name: {type: string}}}
         runs: {type: integer, description: The number of affected runs that the caller may list.}
         unfinishedRuns: {type: integer, description: "The number of those that are faulted or wait with an unknown outcome, and are not dismissed, up to 10,000."}
         dismissedRuns: {type: integer, description: "In the response to a change, the number of runs that it has dismissed."}
+        closedRuns: {type: integer, description: "In the response to `state: resolved`, the number of unfinished runs that it has not dismissed. A repair covers them until the problem returns."}
         since: {type: string, format: date-time}
         lastAt: {type: string, format: date-time}
         openedAt: {type: string, format: date-time}
         openings: {type: integer, description: How often the problem has opened.}
+        error: {type: object, description: The error of the newest run whose content the caller may read without an audit entry., required: [run, text], properties: {run: {type: string}, text: {type: string}}}
+        trend: {type: object, description: "The affected runs of equal intervals up to now, oldest first.", required: [stepSeconds, runs], properties: {stepSeconds: {type: integer}, runs: {type: array, items: {type: integer}}}}
+        customerCount: {type: integer, description: "The end users of the newest 10,000 runs."}
+        latestCustomers: {type: array, maxItems: 3, items: {type: string}}
+        told:
+          type: array
+          description: The recipients of the latest notice. It is empty if the team had no channel, and absent if no notice was recorded.
+          items: {type: object, required: [channel, delivery], properties: {channel: {type: string}, person: {type: string}, delivery: {enum: [pending, delivered, failed]}}}
         suspect: {$ref: "#/components/schemas/ProblemChange"}
     ProblemChange:
       type: object

@@ -8,6 +8,7 @@ import io.signalbox.protocol.audit.AuditLogId;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.audit.GateCommand;
+import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.calllog.CallJournal;
 import io.signalbox.protocol.calllog.DirectModelCalls;
@@ -316,7 +317,9 @@ public final class RuntimeModule {
         .start(loops);
     RetentionService.start(system, database, settings.retention(), settings.blobs(), ledger);
     WakeService.start(system, database, settings.views());
-    new WorkflowScheduler(database, settings.schedules(), ClusterSharding.get(system)).start(loops);
+    new WorkflowScheduler(
+            database, settings.schedules(), ClusterSharding.get(system), RefusalQueue.of(system))
+        .start(loops);
     LifecyclePublisher.start(system, database, settings.lifecycle());
   }
 

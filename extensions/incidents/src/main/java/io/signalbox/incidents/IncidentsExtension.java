@@ -42,7 +42,7 @@ public record IncidentsExtension() implements Extension {
         Stream.of(
                 new IncidentRoutes(api.modules(), search, node.audit(), api.clock()).endpoints(),
                 new DiagnosisRoutes(node).endpoints(),
-                new ProblemRoutes(node).endpoints(),
+                new ProblemRoutes(node, api.modules()).endpoints(),
                 new RepairRoutes(node, api.modules()).start())
             .flatMap(List::stream)
             .toList(),

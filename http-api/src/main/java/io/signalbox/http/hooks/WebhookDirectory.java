@@ -3,7 +3,10 @@ package io.signalbox.http.hooks;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
+import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.connection.ConnectionDirectory;
@@ -29,9 +32,14 @@ public final class WebhookDirectory {
   private final Map<String, WebhookSettings> configured;
   private final Catalog catalog;
   private final ConnectionDirectory connections;
+  private final RefusalQueue refusals;
 
   public WebhookDirectory(
-      Map<String, WebhookSettings> configured, Catalog catalog, ConnectionDirectory connections) {
+      Map<String, WebhookSettings> configured,
+      Catalog catalog,
+      ConnectionDirectory connections,
+      RefusalQueue refusals) {
+    this.refusals = refusals;
     this.configured = configured;
     this.catalog = catalog;
     this.connections = connections;
@@ -58,10 +66,30 @@ public final class WebhookDirectory {
   Optional<WebhookSettings> find(String tenant, String name) {
     try {
       return findConfigured(tenant, name)
-          .or(() -> findStored(tenant, name).map(it -> resolve(tenant, it)));
+          .or(() -> findStored(tenant, name).map(it -> resolveOrReport(tenant, it)));
     } catch (RefusalException _) {
       throw RefusalException.busy(
           "The secret of this webhook cannot be used. Its owner sees why with GET /v1/hooks/NAME.");
+    }
+  }
+
+  private WebhookSettings resolveOrReport(String tenant, CatalogResource stored) {
+    try {
+      return resolve(tenant, stored);
+    } catch (RefusalException e) {
+      if (e.refusal() instanceof Refusal.Conflict) {
+        List<String> teams = HookKind.Definition.of(stored).teams();
+        report(tenant, stored.name(), teams, RefusalQueue.HOOK_SECRET_UNUSABLE);
+      }
+      throw e;
+    }
+  }
+
+  /** Makes a refused delivery a problem for each of the hook's teams. */
+  void report(String tenant, String hook, List<String> teams, String code) {
+    List<Optional<String>> told = teams.stream().map(Optional::of).toList();
+    for (Optional<String> team : told.isEmpty() ? List.of(Optional.<String>empty()) : told) {
+      refusals.addOfSender(tenant, new Owner("hook:" + hook, team, Optional.empty()), code);
     }
   }
 

@@ -9,8 +9,6 @@ import io.signalbox.http.core.Urgency;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Sha256;
-import io.signalbox.protocol.access.Owner;
-import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Instant;
@@ -22,11 +20,7 @@ import java.util.stream.Stream;
 
 /** Receives inbound webhooks by their name. Nothing is parsed until the signature is verified. */
 public record WebhookRoutes(
-    WebhookDirectory hooks,
-    WebhookPublisher publisher,
-    InstantSource clock,
-    SlackInbox slack,
-    RefusalQueue refusals) {
+    WebhookDirectory hooks, WebhookPublisher publisher, InstantSource clock, SlackInbox slack) {
 
   public List<HttpEndpoint> endpoints() {
     return Stream.of("/v1/hooks/{name}", "/v1/hooks/{tenant}/{name}")
@@ -45,7 +39,7 @@ public record WebhookRoutes(
       ProblemException problem = signatureProblem(hook, call, now);
       // A request without any signature does not come from the hook's sender.
       if (!signature(hook, call).isEmpty()) {
-        report(hook, problem.errorCodeId());
+        hooks.report(hook.tenant(), hook.name(), hook.teams(), problem.errorCodeId());
       }
       throw problem.withHeader("WWW-Authenticate", "Signature");
     }
@@ -55,14 +49,6 @@ public record WebhookRoutes(
           publish(hook, WebhookEventMapper.fromStandardWebhook(call, hook.name(), now));
       case SLACK -> handleSlack(hook, call);
     };
-  }
-
-  private void report(WebhookSettings hook, String code) {
-    List<Optional<String>> teams = hook.teams().stream().map(Optional::of).toList();
-    for (Optional<String> team : teams.isEmpty() ? List.of(Optional.<String>empty()) : teams) {
-      refusals.addCredential(
-          hook.tenant(), new Owner("hook:" + hook.name(), team, Optional.empty()), code);
-    }
   }
 
   private static String signature(WebhookSettings hook, ApiCall call) {

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
@@ -15,13 +16,14 @@ import java.util.stream.Collectors;
 
 /**
  * The settings of a team that a lead was the last to change, so that a file need not undo them. A
- * setting is {@code memberBudget}, {@code members/PRINCIPAL} or {@code allowances/PRINCIPAL}. All
- * methods are pure.
+ * setting is {@code memberBudget}, {@code members/PRINCIPAL}, {@code allowances/PRINCIPAL} or
+ * {@code warn/CHANNEL}. All methods are pure.
  */
 public record LeadChanges(Set<String> settings) {
   private static final String MEMBER_BUDGET = "memberBudget";
   private static final String MEMBERS = "members";
   private static final String ALLOWANCES = "allowances";
+  private static final String WARN = "warn";
 
   public LeadChanges {
     settings = Set.copyOf(settings);
@@ -35,6 +37,11 @@ public record LeadChanges(Set<String> settings) {
   /** Returns the form that is stored with a version of the team. */
   public String text() {
     return String.join("\n", new TreeSet<>(settings));
+  }
+
+  /** Returns whether a lead was the last to add or remove this channel of the team. */
+  public boolean hasChannel(String name) {
+    return settings.contains(WARN + "/" + name);
   }
 
   /**
@@ -70,9 +77,13 @@ public record LeadChanges(Set<String> settings) {
 
   /** Returns what the lead did. */
   private static String restore(ObjectNode file, String field, String name, JsonNode value) {
-    if (field.equals(MEMBERS)) {
-      file.withArrayProperty(MEMBERS).removeIf(it -> Owner.isSame(it.asText(), name));
-      value.asOptional().ifPresent(file.withArrayProperty(MEMBERS)::add);
+    if (field.equals(MEMBERS) || field.equals(WARN)) {
+      ArrayNode list =
+          field.equals(WARN)
+              ? file.withObjectProperty(WARN).withArrayProperty("channels")
+              : file.withArrayProperty(MEMBERS);
+      list.removeIf(it -> Owner.isSame(it.asText(), name));
+      value.asOptional().ifPresent(list::add);
       return (value.isMissingNode() ? "removed " : "added ") + name;
     }
     ObjectNode parent = field.equals(ALLOWANCES) ? file.withObjectProperty(ALLOWANCES) : file;
@@ -96,6 +107,7 @@ public record LeadChanges(Set<String> settings) {
     team.path(MEMBERS).forEach(it -> values.put(MEMBERS + "/" + Owner.normalize(it.asText()), it));
     team.path(ALLOWANCES)
         .forEachEntry((name, it) -> values.put(ALLOWANCES + "/" + Owner.normalize(name), it));
+    team.at("/warn/channels").forEach(it -> values.put(WARN + "/" + it.asText(), it));
     if (team.hasNonNull(MEMBER_BUDGET)) {
       values.put(MEMBER_BUDGET, team.get(MEMBER_BUDGET));
     }

@@ -25,6 +25,12 @@ public final class RefusalQueue implements Extension {
   /** The code of a request whose key was revoked. */
   public static final String KEY_REVOKED = "key_revoked";
 
+  /** The code of a scheduled start that was refused for good, or more than once. */
+  public static final String START_REFUSED = "start_refused";
+
+  /** The code of a delivery to a hook whose secret is missing or cannot be read. */
+  public static final String HOOK_SECRET_UNUSABLE = "hook_secret_unusable";
+
   private static final int MAX_SIZE = 200;
   private static final int MAX_PER_CALLER = 30;
   private static final ExtensionId<RefusalQueue> ID =
@@ -65,10 +71,10 @@ public final class RefusalQueue implements Extension {
   }
 
   /**
-   * Adds a request whose key or signature was refused, although its owner is known. It has no
-   * target. The sender is not authenticated, so it gets one place until the queue is drained.
+   * Adds a refused request of a known key, hook or schedule. It has no target. The sender may not
+   * be authenticated, so it gets one place until the queue is drained.
    */
-  public synchronized void addCredential(String tenant, Owner owner, String code) {
+  public synchronized void addOfSender(String tenant, Owner owner, String code) {
     Entry entry =
         new Entry(tenant, owner.principal(), owner.team(), Set.of(), "", code, NodeClock.now());
     Predicate<Entry> isSame =

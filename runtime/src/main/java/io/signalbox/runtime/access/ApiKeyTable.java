@@ -158,7 +158,7 @@ final class ApiKeyTable {
                     row.getString("principal"), Sql.optionalText(row, "team"), Optional.empty()),
                 row.getBoolean("is_expired") ? RefusalQueue.KEY_EXPIRED : RefusalQueue.KEY_REVOKED);
     List<Refused> found = Sql.query(connection, sql, mapper, hash);
-    found.forEach(it -> refusals.addCredential(it.tenant(), it.owner(), it.code()));
+    found.forEach(it -> refusals.addOfSender(it.tenant(), it.owner(), it.code()));
     return found.size();
   }
 

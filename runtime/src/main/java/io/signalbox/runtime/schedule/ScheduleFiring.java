@@ -12,14 +12,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** One time at which one workflow is due. */
+/**
+ * One time at which one workflow is due.
+ *
+ * @param isRepeated whether an earlier attempt has not started the run
+ */
 record ScheduleFiring(
     String tenant,
     WorkflowRef workflow,
     String digest,
     TimeSchedule timetable,
     Instant due,
-    List<CausingPerson> causedBy) {
+    List<CausingPerson> causedBy,
+    boolean isRepeated) {
 
   /**
    * Derives the run id from the definition and the time, so that repeated firings on any node start

@@ -67,7 +67,7 @@ public final class ScheduleTable {
   private static final String CLAIM =
       """
       with waiting as (
-        select tenant, namespace, name, next_at from schedule
+        select tenant, namespace, name, next_at, claimed_until is not null as is_repeated from schedule
          where next_at <= now() and paused_at is null
           and (claimed_until is null or claimed_until < now())
          for update skip locked),
@@ -78,7 +78,7 @@ public final class ScheduleTable {
         from due d
        where (s.tenant, s.namespace, s.name) = (d.tenant, d.namespace, d.name)
       returning s.tenant, s.namespace, s.name, s.version, s.digest, s.kind, s.expression, s.next_at,
-        s.adopted_by, (select author -> 'caller' %s) as author
+        d.is_repeated, s.adopted_by, (select author -> 'caller' %s) as author
       """
           .formatted(VERSION.formatted("s"));
 
@@ -183,7 +183,8 @@ public final class ScheduleTable {
                 row.getString("digest"),
                 TimeSchedule.parse(row.getString("kind"), row.getString("expression")),
                 Sql.instant(row, "next_at"),
-                readPeople(row));
+                readPeople(row),
+                row.getBoolean("is_repeated"));
     return Sql.query(connection, CLAIM, mapper, settings.batch(), settings.lease().toMillis());
   }
 

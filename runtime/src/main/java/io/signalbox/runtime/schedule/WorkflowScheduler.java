@@ -1,6 +1,8 @@
 package io.signalbox.runtime.schedule;
 
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops;
@@ -19,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * missed while no node was running are collapsed into one.
  */
 public record WorkflowScheduler(
-    Database database, ScheduleSettings settings, ClusterSharding sharding) {
+    Database database, ScheduleSettings settings, ClusterSharding sharding, RefusalQueue refusals) {
   private static final Logger LOG = LoggerFactory.getLogger(WorkflowScheduler.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -48,11 +50,15 @@ public record WorkflowScheduler(
               run.<RunReply>ask(to -> new RunCommand.Start(firing.startCommand(), to), TIMEOUT));
       if (reply instanceof RunReply.Refused(Refusal.TooBusy reason)) {
         LOG.warn("{}: {}", name, reason);
+        if (firing.isRepeated()) {
+          report(firing);
+        }
         return;
       }
       if (reply instanceof RunReply.Refused(Refusal reason)
           && !(reason instanceof Refusal.Conflict)) {
         LOG.error("The scheduled run {} was refused: {}", name, reason);
+        report(firing);
       }
       database.callBlocking(
           connection -> {
@@ -62,5 +68,11 @@ public record WorkflowScheduler(
     } catch (SQLException | RuntimeException e) {
       LOG.warn("{}: {}", name, e.toString());
     }
+  }
+
+  /** No caller sees the refusal, so it becomes a problem. */
+  private void report(ScheduleFiring firing) {
+    Owner schedule = Owner.of(firing.startCommand().startedBy());
+    refusals.addOfSender(firing.tenant(), schedule, RefusalQueue.START_REFUSED);
   }
 }

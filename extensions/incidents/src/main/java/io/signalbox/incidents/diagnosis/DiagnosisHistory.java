@@ -117,6 +117,16 @@ public final class DiagnosisHistory {
     return batches.stream().flatMap(it -> CallTimeline.eventsOf(it).stream());
   }
 
+  /** Returns every fault of the run, including those that were retried. */
+  Stream<Recorded<WorkflowError>> faults() {
+    return events()
+        .flatMap(
+            it ->
+                it.event() instanceof RunEvent.RunFaulted fault
+                    ? Stream.of(new Recorded<>(fault.error(), it.seq(), it.at()))
+                    : Stream.empty());
+  }
+
   Collection<TaskRecord> executions() {
     return executions.values();
   }

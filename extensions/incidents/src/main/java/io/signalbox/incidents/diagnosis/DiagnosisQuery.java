@@ -16,9 +16,11 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.blob.JsonMemoryEstimator;
+import io.signalbox.protocol.run.CallTimeline.Recorded;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.view.AffectedRun;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.event.MissedEventQuery;
@@ -30,10 +32,13 @@ import io.signalbox.runtime.view.RunHistoryQuery;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -103,6 +108,25 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
                             .orElse(!facts.isAudited()));
     var finder = new TroubleFinder(facts, isPlain ? new DiagnosisHistory() : load(facts.run()));
     return Stream.concat(finder.find().stream(), finder.findApprovedHolds().stream()).toList();
+  }
+
+  /**
+   * Returns the text of the run's error that is nearest to a time, and prefers one with the code.
+   * An open circuit only follows from other errors. The text is content, and is not masked.
+   */
+  public Optional<String> findError(RunId run, String code, Instant at) throws SQLException {
+    DiagnosisHistory history = load(run);
+    // A call's own error comes before those of the tasks around it.
+    var ofCalls =
+        List.copyOf(history.executions()).reversed().stream()
+            .flatMap(it -> FailedCallFinder.errorOrDoubtOf(it).stream());
+    Predicate<Recorded<WorkflowError>> hasCode = it -> it.event().errorCode().id().equals(code);
+    return Stream.concat(ofCalls, history.faults())
+        .filter(hasCode.or(it -> it.event().errorCode() != ErrorCode.CIRCUIT_OPEN))
+        .min(
+            Comparator.comparing((Recorded<WorkflowError> it) -> !hasCode.test(it))
+                .thenComparing(it -> Duration.between(it.at(), at).abs()))
+        .map(it -> it.event().detail().orElse(it.event().title()));
   }
 
   /** Returns the topmost run that waits for this one. Only the journal names it reliably. */

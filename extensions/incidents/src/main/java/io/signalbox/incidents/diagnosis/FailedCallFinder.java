@@ -56,11 +56,7 @@ final class FailedCallFinder {
     for (TaskRecord task : List.copyOf(tasks).reversed()) {
       if (task.calls(CallKind.WORKFLOW)) {
         replaced.addAll(ChildRunCall.repairedRuns(argumentsOf(task)));
-        if (task.last(RunEvent.ChildPinned.class)
-            .map(it -> it.event().run())
-            .or(() -> ChildRunCall.read(argumentsOf(task)).run())
-            .filter(replaced::contains)
-            .isPresent()) {
+        if (task.child().filter(replaced::contains).isPresent()) {
           continue;
         }
       }
@@ -109,6 +105,11 @@ final class FailedCallFinder {
         .filter(it -> it.request().event().kind() != CallKind.APPROVAL)
         .filter(it -> hasFailed(task, it))
         .flatMap(call -> task.error.or(() -> lastError(task, call)));
+  }
+
+  /** Also returns the reason why a call that still waits has an unknown outcome. */
+  static Optional<Recorded<WorkflowError>> errorOrDoubtOf(TaskRecord task) {
+    return errorOf(task).or(() -> task.call.flatMap(it -> lastError(task, it)));
   }
 
   private static boolean hasFailed(TaskRecord task, Call call) {

@@ -54,12 +54,14 @@ record RetryAdvice(String text, Optional<String> from, boolean needsMigration) {
               .formatted(task);
       return new RetryAdvice(advice, Optional.empty(), true);
     }
+    // A crew that has given up on its members' results would only give up again.
+    boolean hasGivenUp = history.isCrew() && finding.cause().kind() == Kind.RAISED;
     return isPassed
         ? new RetryAdvice(
             "%s The retry must start at that task: `signalbox runs retry RUN --task %s`."
                 .formatted(remedy, task),
             Optional.of(task))
-        : new RetryAdvice(remedy, Optional.empty());
+        : new RetryAdvice(remedy, Optional.empty(), hasGivenUp);
   }
 
   private static boolean isHandled(TaskRecord task) {

@@ -1,5 +1,6 @@
 package io.signalbox.incidents.diagnosis;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.LowerCaseEnum;
 import io.signalbox.protocol.RunId;
@@ -17,9 +18,12 @@ import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -30,6 +34,7 @@ import java.util.function.Predicate;
  *
  * @param from the task at which the retry must start, unless that is the failed one
  * @param reason why the run must not be retried unattended
+ * @param children those that must go back to an earlier task, and end, before the run is retried
  */
 public record RetryPreview(
     String run,
@@ -37,7 +42,8 @@ public record RetryPreview(
     Optional<String> from,
     Optional<String> reason,
     Set<Send> sends,
-    long keptWrites) {
+    long keptWrites,
+    @JsonIgnore List<ChildRetry> children) {
   /** How a repair treats the run. */
   public enum Action implements LowerCaseEnum {
     CONTINUE,
@@ -48,9 +54,13 @@ public record RetryPreview(
   /** A call that is made again. */
   public record Send(String task, String target, boolean writes) {}
 
+  /** The retry of a faulted child from a task that its parent's retry would not run again. */
+  public record ChildRetry(String run, String from, Instant faultedAt) {}
+
   /** Returns the preview of a run that is left to a person. */
   public static RetryPreview skip(String run, String reason) {
-    return new RetryPreview(run, Action.SKIP, Optional.empty(), Optional.of(reason), Set.of(), 0);
+    return new RetryPreview(
+        run, Action.SKIP, Optional.empty(), Optional.of(reason), Set.of(), 0, List.of());
   }
 
   /** Reads the preview of one run from its journal and those of its unfinished children. */
@@ -69,6 +79,7 @@ public record RetryPreview(
     private final RunId run;
     private final Set<Send> sends = new LinkedHashSet<>();
     private final Set<String> children = new HashSet<>();
+    private final List<ChildRetry> childRetries = new ArrayList<>();
     private Optional<String> doubted = Optional.empty();
     private long keptWrites;
 
@@ -108,10 +119,7 @@ public record RetryPreview(
       if (!doubts.isEmpty()) {
         return readResend(doubts, resendsUnknown, mayResolve);
       }
-      JsonNode definition = query.definition(run, start.digest());
-      Finding finding =
-          RootCauseAnalyzer.analyze(history, definition, history.faulted.get()).getFirst();
-      RetryAdvice advice = RetryAdvice.of(history, finding);
+      RetryAdvice advice = advise(history);
       if (advice.needsMigration() && !migrates) {
         return skip(run.id(), advice.text());
       }
@@ -120,12 +128,36 @@ public record RetryPreview(
       if (planner.plan() instanceof PlannedRetry.Refused(String reason)) {
         return skip(run.id(), reason);
       }
-      addCalls(history, advice.from());
+      // A new version may replace the children, so they are left to it.
+      addCalls(history, advice.from(), !migrates);
       if (doubted.isPresent() && !resendsUnknown) {
         return skipDoubt(doubted.get(), "retry the run");
       }
       Action action = advice.from().isPresent() ? Action.REREAD : Action.CONTINUE;
-      return new RetryPreview(run.id(), action, advice.from(), Optional.empty(), sends, keptWrites);
+      return new RetryPreview(
+          run.id(), action, advice.from(), Optional.empty(), sends, keptWrites, childRetries);
+    }
+
+    /** Returns whether a child, at any depth, is still in a retry that began after the time. */
+    public boolean hasRetriedChild(Instant since) throws SQLException {
+      for (String child : RunWork.read(query, run).children()) {
+        DiagnosisHistory history = query.load(new RunId(run.tenant(), child));
+        if (!history.status.ended()
+            && history
+                .events()
+                .anyMatch(
+                    it -> it.event() instanceof RunEvent.RunRetried && it.at().isAfter(since))) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    private RetryAdvice advise(DiagnosisHistory history) throws SQLException {
+      JsonNode definition = query.definition(run, history.startInfo().orElseThrow().digest());
+      var fault = history.faulted.orElseThrow();
+      return RetryAdvice.of(
+          history, RootCauseAnalyzer.analyze(history, definition, fault).getFirst());
     }
 
     private RetryPreview readResend(
@@ -140,7 +172,7 @@ public record RetryPreview(
       }
       doubts.forEach(it -> sends.add(it.call()));
       return new RetryPreview(
-          run.id(), Action.CONTINUE, Optional.empty(), Optional.empty(), sends, 0);
+          run.id(), Action.CONTINUE, Optional.empty(), Optional.empty(), sends, 0, List.of());
     }
 
     private RetryPreview skipDoubt(String task, String remedy) {
@@ -150,20 +182,35 @@ public record RetryPreview(
               .formatted(task, remedy));
     }
 
-    private void addCalls(DiagnosisHistory history, Optional<String> from) throws SQLException {
+    private void addCalls(DiagnosisHistory history, Optional<String> from, boolean mayRewind)
+        throws SQLException {
       Optional<String> first = from.or(() -> history.faulted.map(it -> it.event().instance()));
       Predicate<TaskRecord> isFirstTask =
           it -> first.equals(Optional.of(it.task)) && !it.isCallOfAgent();
       long since = history.findLast(isFirstTask).map(it -> it.id).orElse(0L);
+      // A child that earlier retries have resumed belongs to several executions.
+      Map<String, Boolean> isChildRestarted = new LinkedHashMap<>();
       for (TaskRecord task : history.executions()) {
+        boolean isRestarted = task.id >= since || task.isOpen() || task.isCancelled;
         // A result that an earlier retry has used again belongs to another execution.
         if (task.call.filter(it -> it.id() == task.id).isPresent()) {
-          addCall(task, task.id >= since || task.isOpen() || task.isCancelled);
+          addCall(task, isRestarted);
         }
+        Optional<String> child = task.child().filter(_ -> !task.isIn(CallState.SUCCEEDED));
+        if (child.filter(it -> !children.contains(it)).isPresent()
+            && children.size() >= MAX_CHILDREN) {
+          doubted = Optional.of(task.task);
+        } else if (child.isPresent()) {
+          children.add(child.get());
+          isChildRestarted.merge(child.get(), isRestarted, Boolean::logicalOr);
+        }
+      }
+      for (var child : isChildRestarted.entrySet()) {
+        addChild(child.getKey(), mayRewind && child.getValue());
       }
     }
 
-    private void addCall(TaskRecord task, boolean isRestarted) throws SQLException {
+    private void addCall(TaskRecord task, boolean isRestarted) {
       CallTimeline.Call call = task.call.orElseThrow();
       CallTimeline.Request request = call.request().event();
       Optional<RunEvent.CallDispatched> sent = call.first(RunEvent.CallDispatched.class);
@@ -183,13 +230,19 @@ public record RetryPreview(
       if (writes && !isRepeatable && call.state().mayHaveTakenEffect()) {
         doubted = Optional.of(task.task);
       }
-      Optional<String> child = call.first(RunEvent.ChildPinned.class).map(it -> it.run());
-      if (child.isPresent() && !task.isIn(CallState.SUCCEEDED) && children.add(child.get())) {
-        if (children.size() > MAX_CHILDREN) {
-          doubted = Optional.of(task.task);
-        } else {
-          addCalls(query.load(new RunId(run.tenant(), child.get())), Optional.empty());
-        }
+    }
+
+    /** A child's own children go first. */
+    private void addChild(String child, boolean mayRewind) throws SQLException {
+      DiagnosisHistory history = query.load(new RunId(run.tenant(), child));
+      Optional<String> from =
+          mayRewind && history.status == RunStatus.FAULTED
+              ? advise(history).from()
+              : Optional.empty();
+      int earlier = childRetries.size();
+      addCalls(history, from, mayRewind);
+      if (from.isPresent() && childRetries.size() == earlier) {
+        childRetries.add(new ChildRetry(child, from.get(), history.faulted.orElseThrow().at()));
       }
     }
   }

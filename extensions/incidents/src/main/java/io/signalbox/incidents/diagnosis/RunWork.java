@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The writes of a run and its children, from which a repair tells whether the run's work is still
@@ -31,7 +32,16 @@ public final class RunWork {
   private static final int MAX_CHILDREN = 200;
 
   /** A write that has not succeeded, with the arguments of its last attempt. */
-  public record Write(String run, String namespace, RetryPreview.Send call, JsonNode arguments) {}
+  public record Write(String run, String namespace, RetryPreview.Send call, JsonNode arguments) {
+    /** Returns whether the arguments have a value, without which they tell no two works apart. */
+    public boolean hasValue() {
+      return holdsValue(arguments);
+    }
+
+    private static boolean holdsValue(JsonNode it) {
+      return it.isContainerNode() ? it.valueStream().anyMatch(Write::holdsValue) : !it.isNull();
+    }
+  }
 
   /**
    * A call that waits for a person to resolve its unknown outcome.
@@ -63,11 +73,7 @@ public final class RunWork {
     DiagnosisHistory history = query.load(run);
     work.input = history.started.map(it -> JsonDigest.of(it.input())).orElse(run.id());
     work.isFaulted = history.faulted.isPresent();
-    for (Recorded<RunEvent> it : history.events().toList()) {
-      if (it.event() instanceof RunEvent.RunFaulted fault) {
-        work.faults.add(new Recorded<>(fault.error(), it.seq(), it.at()));
-      }
-    }
+    history.faults().forEach(work.faults::add);
     work.add(query, run, history, Optional.empty(), true);
     return work;
   }
@@ -138,16 +144,26 @@ public final class RunWork {
             .orElse(0);
     String namespace = history.started.map(it -> it.workflow().namespace()).orElse("");
     isRejected |= isLatest && history.hasEndedByRejection();
+    // A child that the latest retry has resumed was started by an earlier execution.
+    Set<String> resumed =
+        history.executions().stream()
+            .filter(it -> isLatest && it.id > retriedAt && !it.isIn(CallState.SUCCEEDED))
+            .flatMap(it -> it.child().stream())
+            .collect(Collectors.toSet());
     for (TaskRecord task : history.executions()) {
       // A result that a retry has used again belongs to another execution.
       if (task.call.filter(it -> it.id() == task.id).isEmpty()) {
         continue;
       }
       CallTimeline.Call call = task.call.get();
+      // A plain retry of a handler that raised has not made the call again.
+      boolean isHandled = task.ancestors().anyMatch(it -> it.caught.isPresent() && it.isOpen());
       boolean isCurrent =
           isLatest
               && !task.isIn(CallState.SUCCEEDED)
-              && (task.isOpen() || call.last(RunEvent.class).orElseThrow().seq() > retriedAt);
+              && (task.isOpen()
+                  || isHandled
+                  || call.last(RunEvent.class).orElseThrow().seq() > retriedAt);
       CallTimeline.Request request = call.request().event();
       var send =
           new RetryPreview.Send(
@@ -170,10 +186,10 @@ public final class RunWork {
           .ifPresent(
               it ->
                   doubts.add(new Doubt(run.id(), namespace, send, it.event().key(), top, it.at())));
-      Optional<String> child = call.first(RunEvent.ChildPinned.class).map(it -> it.run());
+      Optional<String> child = task.child();
       if (child.isPresent() && children.size() < MAX_CHILDREN && children.add(child.get())) {
         RunId id = new RunId(run.tenant(), child.get());
-        add(query, id, query.load(id), Optional.of(top), isCurrent);
+        add(query, id, query.load(id), Optional.of(top), isCurrent || resumed.contains(id.id()));
       }
     }
   }

@@ -10,6 +10,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.run.WriteRule;
+import io.signalbox.runtime.run.state.ChildRunCall;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,6 +77,17 @@ final class TaskRecord {
   /** Returns the latest event of this type that concerns the task's call. */
   <T extends RunEvent> Optional<Recorded<T>> last(Class<T> type) {
     return call.flatMap(it -> it.last(type));
+  }
+
+  /** Returns the child run of the task's call. A retry names the child that it resumes. */
+  Optional<String> child() {
+    return last(RunEvent.ChildPinned.class)
+        .map(it -> it.event().run())
+        .or(
+            () ->
+                call.map(it -> it.request().event())
+                    .filter(it -> it.kind() == CallKind.WORKFLOW)
+                    .flatMap(it -> ChildRunCall.read(it.arguments()).run()));
   }
 
   Optional<Outcome> outcome() {

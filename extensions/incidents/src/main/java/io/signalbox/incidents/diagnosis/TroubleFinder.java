@@ -145,7 +145,7 @@ record TroubleFinder(RunFacts facts, DiagnosisHistory history) {
 
   /** A child run has its own trouble, and an agent may fail because one of its calls did. */
   private boolean isConsequence(TaskRecord task, List<TaskRecord> failed) {
-    return task.last(RunEvent.ChildPinned.class).isPresent()
+    return task.child().isPresent()
         || (task.descendants().anyMatch(failed::contains) && findFailedModel(task).isEmpty());
   }
 

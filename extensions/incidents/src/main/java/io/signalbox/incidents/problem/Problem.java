@@ -24,8 +24,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The trouble of one team that has the same subject, target and cause, as the API shows it.
+ * The trouble of one team that has the same subject, target and cause, as the API shows it. An
+ * outage has several subjects.
  *
+ * @param subjects those of the runs that the reader may list
  * @param runs the number of affected runs that the reader may list
  * @param unfinishedRuns the number of those that need a repair, and that nobody has dismissed
  * @param openings how often the problem has opened
@@ -34,6 +36,7 @@ public record Problem(
     String id,
     State state,
     @JsonIgnore CallSeries series,
+    List<ResourceId> subjects,
     @JsonUnwrapped Trouble.Reason reason,
     @JsonIgnore Evidence evidence,
     long runs,
@@ -58,6 +61,14 @@ public record Problem(
           new KnownCause(
               "blocks its schedule",
               "The schedule starts no run until the previous one has ended, and that run has been waiting unusually long. Help it on or cancel it, and give the workflow a timeout."),
+          RefusalQueue.START_REFUSED,
+          new KnownCause(
+              "was not started by its schedule",
+              "The gateway refused the start, and its log says why. Remove that cause, and check whether the run has started since."),
+          RefusalQueue.HOOK_SECRET_UNUSABLE,
+          new KnownCause(
+              "cannot use its secret",
+              "Deliveries get 503, and their events are not published. The hook's page says why. Store the secret again, and have the sender deliver them again."),
           RefusalQueue.KEY_EXPIRED,
           new KnownCause(
               "uses an expired key",
@@ -97,8 +108,9 @@ public record Problem(
   static Problem read(ResultSet row) throws SQLException {
     return new Problem(
         row.getString("id"),
-        State.parse(row.getString("shown_state")),
+        State.parse(row.getString("state")),
         CallSeries.read(row),
+        Sql.texts(row, "subjects").stream().map(Problem::parseId).toList(),
         new Trouble.Reason(
             ProblemKind.parse(row.getString("kind")),
             row.getString("code"),
@@ -118,7 +130,7 @@ public record Problem(
 
   @JsonProperty
   ResourceId subject() {
-    return parseId(series.subject());
+    return subjects.getFirst();
   }
 
   @JsonProperty
@@ -134,6 +146,14 @@ public record Problem(
   @JsonProperty
   Optional<SuspectFinder.Change> suspect() {
     return evidence.suspects().stream().findFirst();
+  }
+
+  /** Returns whether its runs have an error, and do not only wait or take longer. */
+  boolean hasError() {
+    return !KNOWN_CAUSES.containsKey(reason.code())
+        && !reason.equals(Trouble.Reason.TAINT_HOLD)
+        && reason.kind() != ProblemKind.FALLBACK
+        && !reason.kind().isDoubling();
   }
 
   @JsonProperty
@@ -162,7 +182,14 @@ public record Problem(
           case LATENCY -> "has become slow";
           case COST -> "costs more for each call";
         };
-    return subject().name() + target().map(it -> ": " + it.name()).orElse("") + " " + predicate;
+    String others =
+        switch (subjects.size()) {
+          case 1 -> "";
+          case 2 -> " and " + subjects.getLast().name();
+          default -> " and " + (subjects.size() - 1) + " others";
+        };
+    String called = target().map(it -> ": " + it.name()).orElse("");
+    return subject().name() + others + called + " " + predicate;
   }
 
   @JsonProperty

@@ -84,10 +84,7 @@ record ProblemAssessor(Connection connection, Instant now) {
             && recentFailures.mapToDouble(Tally::calls).sum() < MIN_DENIALS;
     Optional<Onset> onset = Onset.ofFailures(tallies);
     if (onset.isPresent()) {
-      boolean exceedsNoise =
-          problem.isQuiet()
-              || (onset.get().isSignificant() && !isIntended)
-              || ProblemTable.isTargetDown(connection, problem.id());
+      boolean exceedsNoise = problem.isQuiet() || (onset.get().isSignificant() && !isIntended);
       conclude(problem, onset.get(), exceedsNoise);
     }
   }

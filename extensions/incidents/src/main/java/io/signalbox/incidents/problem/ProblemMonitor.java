@@ -115,7 +115,8 @@ public record ProblemMonitor(Database database, ContentKeyStore keys) {
       update problem p set state = 'resolved', resolved_at = now()
       where state = 'open' and confirmed_at < now() - interval '30 minutes'
         and (select least(5, greatest(1, sum(runs))) from problem_share where problem = p.id) <= (
-        select sum(calls - failures) from call_total t where (t.tenant, t.team, t.subject) = (p.tenant, p.team, p.subject)
+        select sum(calls - failures) from call_total t where (t.tenant, t.team) = (p.tenant, p.team)
+          and t.subject = any (p.subject || p.other_subjects)
           and t.target = case when p.target like 'step:%' then '' else p.target end and t.at > p.confirmed_at + interval '2 minutes')
       """;
 
@@ -169,6 +170,12 @@ public record ProblemMonitor(Database database, ContentKeyStore keys) {
           for (var problem : ProblemTable.record(it, troubles, List.of())) {
             assessor.assessFailures(problem);
           }
+          Map<RunId, String> tops = new HashMap<>();
+          for (Trouble trouble : troubles) {
+            RunId run = new RunId(trouble.series().tenant(), trouble.run());
+            tops.put(run, new DiagnosisQuery(it, keys).findTop(run));
+          }
+          UnfinishedRunTable.setTops(it, tops);
           return true;
         });
   }

@@ -31,28 +31,59 @@ public record ProblemQuery(Connection connection, Principal caller) {
       new VisibilitySql("owner", "team", "cast(null as text)");
   private static final int CHART_POINTS = 60;
 
-  /**
-   * A problem that has ended by itself is shown as open while it has unfinished runs. It is stored
-   * as resolved, so that its return is still announced.
-   */
   private static final String PROBLEMS =
       """
-      select p.* from (select p.*, s.runs, u.unfinished,
-          case when p.state = 'resolved' and u.unfinished > 0 then 'open' else p.state end as shown_state
-        from problem p join (select id, sum(runs) as runs from share group by id) s using (id),
-          lateral (select %s as unfinished offset 0) u) p
+      select p.* from (select p.*, s.runs, u.* from problem p join (select id, sum(runs) as runs from share group by id) s using (id),
+        lateral (select %s as unfinished, case when cardinality(other_subjects) = 0 then array[subject] else array(
+          select coalesce(nullif(other, ''), subject) from unnest(cast('' as text) || other_subjects) other
+          where exists (select from occurrence o where (o.problem, o.other_subject) = (p.id, other) offset 0)) end as subjects offset 0) u) p
+      where cardinality(subjects) > 0
       """
           .formatted(UnfinishedRunTable.count("occurrence"));
 
+  /** The subject that a filter names comes first, so that it is the row's {@code subject}. */
   private static final String LIST =
-      PROBLEMS
-          + """
-      cross join jsonb_to_record(cast(? as jsonb)) as f (state text, team text, agent text, workflow text, tool text, provider text, unfinished boolean)
-      where (p.shown_state = f.state and (p.unfinished > 0) = f.unfinished and p.team = f.team and subject = 'agent:' || agent and target = 'tool:' || tool
-          and subject in ('workflow:' || workflow, replace(workflow, 'crews/', 'crew:'))) is not false
+      """
+      select p.id, p.tenant, p.team, p.subject, p.target, p.kind, p.code, p.rule, p.state, evidence, runs, p.unfinished, last_at, opened_at, openings,
+        array(select s from unnest(subjects) with ordinality u (s, place) order by s = any (named) desc, place) as subjects
+      from (%s) p, jsonb_to_record(cast(? as jsonb)) as f (state text, team text, agent text, workflow text, tool text, provider text, unfinished boolean),
+        array_remove(array['agent:' || agent, 'workflow:' || workflow, replace(workflow, 'crews/', 'crew:')], null) as named
+      where (p.state = f.state and (p.unfinished > 0) = f.unfinished and p.team = f.team and target = 'tool:' || tool) is not false
+        and (cardinality(named) = 0 or subjects && named) and (agent is null or workflow is null)
         and (provider is null or exists (select from total t
           where (t.team, t.subject, t.target, t.provider) = (p.team, p.subject, p.target, f.provider)))
-      order by p.shown_state <> 'open', coalesce(opened_at, last_at) desc, id offset ? limit ?
+      order by p.state <> 'open', coalesce(opened_at, last_at) desc, id offset ? limit ?
+      """
+          .formatted(PROBLEMS);
+
+  /** The figures cover the newest occurrences, so that a large problem costs no more. */
+  private static final String FIGURES =
+      """
+      with recent as materialized (select at, end_user from occurrence where problem = ? order by at desc limit 10000)
+      select (select count(distinct end_user) from recent) as "customerCount",
+        array(select end_user from recent where end_user is not null group by 1 order by max(at) desc, 1 limit 3) as "latestCustomers",
+        jsonb_build_object('stepSeconds', %1$d, 'runs', array(select coalesce(runs, 0) from generate_series(%2$d - 1, 0, -1) age
+          left join (select floor(extract(epoch from now() - least(at, now())) / %1$d) as age, count(*) as runs from recent group by 1) c
+          using (age) order by age desc)) as trend
+      """;
+
+  /** A delivered notification is deleted after a while, but a failed one stays. */
+  private static final String RECIPIENTS =
+      """
+      select case when recipients is not null then array(select jsonb_build_object('channel', channel, 'person', person, 'delivery',
+          (select case min(state) filter (where state <> 'done') when 'dead' then 'failed' when 'due' then 'pending' else 'delivered' end
+            from notification n where (n.tenant, n.approval) = (p.tenant, r.key)))
+        from jsonb_to_recordset(recipients) as r (channel text, person text, key text) order by channel, person) end as told
+      from problem p where id = ?
+      """;
+
+  /** A list never causes an audited reading. The first failure is for when a circuit is open. */
+  private static final String EXAMPLES =
+      """
+      (select run, at from occurrence o where problem = ?
+        and exists (select from searchable where id = o.run offset 0) order by at desc limit 1)
+      union all (select run, at from occurrence o where problem = ? and at >= ?
+        and exists (select from searchable where id = o.run offset 0) order by at limit 1)
       """;
 
   private static final String POINT =
@@ -80,16 +111,46 @@ public record ProblemQuery(Connection connection, Principal caller) {
 
   record Customers(long count, List<Customer> items) {}
 
+  /** The affected runs of equal intervals up to now, oldest first. */
+  record Trend(long stepSeconds, List<Long> runs) {}
+
+  record Figures(long customerCount, List<String> latestCustomers, Trend trend) {}
+
+  record Recipient(String channel, Optional<String> person, String delivery) {}
+
+  /** The recipients of the latest notice, which are absent if none was recorded. */
+  record Notice(Optional<List<Recipient>> told) {}
+
+  record Example(String run, Instant at) {}
+
   /** Returns the problem, or refuses with 404 if the caller may list none of its runs. */
   public Problem require(String id) throws SQLException {
     Optional<Problem> found =
-        query(PROBLEMS + "where id = ?", Problem::read, id).stream().findFirst();
+        query(PROBLEMS + "and id = ?", Problem::read, id).stream().findFirst();
     return found.orElseThrow(() -> RefusalException.notFound("There is no problem " + id + "."));
   }
 
   /** Lists problems, and reads only the occurrences of runs that may be unfinished. */
   List<Problem> list(Map<String, String> filters, long offset, int limit) throws SQLException {
     return query(LIST, Problem::read, Json.tree(filters).toString(), offset, limit);
+  }
+
+  /** Counts by the hour if the problem began within a day, and otherwise by the day. */
+  Figures figures(Problem problem, Instant now) throws SQLException {
+    boolean isRecent = problem.since().plus(Duration.ofDays(1)).isAfter(now);
+    String sql = isRecent ? FIGURES.formatted(3_600, 24) : FIGURES.formatted(86_400, 14);
+    return read(Figures.class, sql, problem.id()).getFirst();
+  }
+
+  Notice notice(Problem problem) throws SQLException {
+    return read(Notice.class, RECIPIENTS, problem.id()).stream()
+        .findFirst()
+        .orElse(new Notice(Optional.empty()));
+  }
+
+  /** Returns the newest and the first occurrence whose content a list may show to the caller. */
+  List<Example> findExamples(Problem problem) throws SQLException {
+    return read(Example.class, EXAMPLES, problem.id(), problem.id(), problem.since());
   }
 
   /** Returns whether the caller may speak for all whom the problem affects. */
@@ -121,7 +182,7 @@ public record ProblemQuery(Connection connection, Principal caller) {
     String points =
         bin
             + POINT
-            + "from total where (team, subject, target) = (?, ?, ?) and at >= ? group by 1 order by 1";
+            + "from total where team = ? and subject = any (?) and target = ? and at >= ? group by 1 order by 1";
     String affected =
         bin
             + "count(*) as runs from occurrence where problem = ? and at >= ? group by 1 order by 1";
@@ -132,7 +193,8 @@ public record ProblemQuery(Connection connection, Principal caller) {
             .toList();
     changes.addAll(
         new SuspectFinder(connection, caller.tenant()).findChanges(used, problem.since(), now));
-    var allCalls = read(Point.class, points, series.team(), series.subject(), target, from);
+    var subjects = problem.subjects().stream().map(it -> it.kind() + ":" + it.name()).toList();
+    var allCalls = read(Point.class, points, series.team(), subjects, target, from);
     var affectedRuns = read(Affected.class, affected, problem.id(), from);
     return new Chart(step, allCalls, affectedRuns, changes.stream().distinct().toList());
   }
@@ -180,8 +242,9 @@ public record ProblemQuery(Connection connection, Principal caller) {
             else case when target = '' then substring(subject from '^agent:(.*)') end end as name, %s
           from total where at >= ? group by 1, 2) h
         cross join lateral (select greatest(h.failures, least(h.calls, count(distinct o.run))) as failed
-          from problem p join occurrence o on (o.tenant, o.problem) = (p.tenant, p.id)
-          where p.subject = ? || ':' || h.name and p.kind in ('failure', 'denial', 'limit')
+          from concat(cast(? as text), ':', h.name) s, problem p join occurrence o on (o.tenant, o.problem) = (p.tenant, p.id)
+          where s = any (p.subject || p.other_subjects) and o.other_subject = case when s = p.subject then '' else s end
+            and p.kind in ('failure', 'denial', 'limit')
             and o.at >= h.at and o.at < h.at + interval '1 hour') f
         where name <> '' and name = coalesce(?, name) group by name order by 2 desc, name limit 500
         """
@@ -201,13 +264,15 @@ public record ProblemQuery(Connection connection, Principal caller) {
     VisibilitySql.Condition counted = WITHOUT_END_USER.listed(visibility);
     VisibilitySql.Condition listed = OwnerColumns.SQL.listed(visibility);
     VisibilitySql.Condition readable = OwnerColumns.SQL.readable(visibility);
+    VisibilitySql.Condition searchable = OwnerColumns.SQL.searchable(visibility);
     List<String> namespaces =
         caller.rights().simplified().stream()
             .filter(it -> it.covers("run:read"))
             .map(it -> it.namespace().replace("_", "\\_").replace('*', '%'))
             .toList();
     List<Object> all = new ArrayList<>(List.of(caller.tenant(), namespaces));
-    Stream.of(counted, counted, listed, readable).forEach(it -> all.addAll(it.parameters()));
+    Stream.of(counted, counted, listed, readable, searchable)
+        .forEach(it -> all.addAll(it.parameters()));
     all.addAll(List.of(parameters));
     String visible =
         """
@@ -216,10 +281,15 @@ public record ProblemQuery(Connection connection, Principal caller) {
           join problem_share s on s.problem = p.id where runs > 0 and evidence is not null and %1$s and %2$s),
         total as not materialized (select * from reader join call_total using (tenant) where %1$s and %2$s),
         occurrence as not materialized (select * from reader join problem_occurrence using (tenant) where %1$s and %3$s),
-        readable as not materialized (select * from reader join examined_run using (tenant) where %1$s and %4$s)
+        readable as not materialized (select * from reader join examined_run using (tenant) where %1$s and %4$s),
+        searchable as not materialized (select * from reader join examined_run using (tenant) where %1$s and %5$s)
         """
             .formatted(
-                "namespace like any (namespaces)", counted.sql(), listed.sql(), readable.sql());
+                "namespace like any (namespaces)",
+                counted.sql(),
+                listed.sql(),
+                readable.sql(),
+                searchable.sql());
     return Sql.query(connection, visible + sql, mapper, all.toArray());
   }
 }

@@ -3,6 +3,7 @@ package io.signalbox.incidents.problem;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
 import io.signalbox.extension.ExtensionContext;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -14,8 +15,11 @@ import io.signalbox.http.core.Urgency;
 import io.signalbox.http.rest.agent.JsonDifference;
 import io.signalbox.http.rest.support.DefinitionCredentials;
 import io.signalbox.http.rest.usage.UsageCsv;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunCredentialMask;
 import io.signalbox.incidents.activity.SuspectFinder;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
@@ -27,6 +31,7 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.support.settings.SettingsBinder;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.OwnerTable;
@@ -36,13 +41,16 @@ import io.signalbox.runtime.view.ViewSettings;
 import io.signalbox.text.credential.PlainCredentials;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The routes that list, explain and change problems, and show failures and latency by the hour. */
 public final class ProblemRoutes {
@@ -53,7 +61,12 @@ public final class ProblemRoutes {
   private static final int MAX_DISMISSED = 1_000;
   private static final int MAX_CUSTOMERS = 50_000;
 
+  /** A page with long histories is answered in time, although its last rows lack overviews. */
+  private static final Duration MAX_OVERVIEW_TIME = Duration.ofSeconds(3);
+
   private final ViewQueryExecutor queries;
+  private final ContentKeyStore keys;
+  private final ModuleClients modules;
 
   private record Detail(
       @JsonUnwrapped Problem problem,
@@ -63,16 +76,18 @@ public final class ProblemRoutes {
       Optional<String> goodRun,
       ProblemQuery.Customers customers) {}
 
-  private record Change(Optional<String> state, List<String> dismissed) {}
+  private record Change(Optional<String> state, List<String> dismissed, boolean dismissesAll) {}
 
-  private record Changed(@JsonUnwrapped Problem problem, int dismissedRuns) {}
+  private record Changed(@JsonUnwrapped Problem problem, int dismissedRuns, int closedRuns) {}
 
   @FunctionalInterface
   private interface Reader<T> {
     T read(ProblemQuery query) throws SQLException;
   }
 
-  public ProblemRoutes(ExtensionContext node) {
+  public ProblemRoutes(ExtensionContext node, ModuleClients modules) {
+    this.keys = node.keys();
+    this.modules = modules;
     ViewSettings views =
         SettingsBinder.bind(node.config().getConfig("signalbox.runtime.views"), ViewSettings.class);
     var limiter = new FairConcurrencyLimiter(MAX_QUERIES, views.maxConcurrentQueries());
@@ -106,11 +121,42 @@ public final class ProblemRoutes {
     int limit = QueryParameters.limit(call);
     long offset = QueryParameters.number(call, "cursor", 0, 0, Integer.MAX_VALUE);
     List<Problem> found = execute(call, it -> it.list(filters, offset, limit + 1));
-    return QueryParameters.page(found, limit, _ -> Long.toString(offset + limit), Json::tree);
+    Map<String, ObjectNode> overviews =
+        QueryParameters.flag(call, "overview")
+            ? loadOverviews(call, found.stream().limit(limit).toList())
+            : Map.of();
+    return QueryParameters.page(
+        found, limit, _ -> Long.toString(offset + limit), it -> join(it, overviews.get(it.id())));
+  }
+
+  private Map<String, ObjectNode> loadOverviews(ApiCall call, List<Problem> problems) {
+    Reader<Map<String, ProblemOverview>> read =
+        query -> {
+          Instant now = NodeClock.now();
+          Map<String, ProblemOverview> found = new HashMap<>();
+          for (Problem it : problems) {
+            if (NodeClock.now().isBefore(now.plus(MAX_OVERVIEW_TIME))) {
+              found.put(it.id(), ProblemOverview.read(query, keys, it, now));
+            }
+          }
+          return found;
+        };
+    Function<String, RunCredentialMask> masks =
+        run -> Blocking.await(RunCredentialMask.load(modules, call, new RunId(call.tenant(), run)));
+    return Maps.transformValues(
+        execute(call, read), it -> (ObjectNode) Json.tree(it.masked(masks)));
+  }
+
+  private static JsonNode join(Object problem, @Nullable ObjectNode overview) {
+    return overview == null
+        ? Json.tree(problem)
+        : ((ObjectNode) Json.tree(problem)).setAll(overview);
   }
 
   private ApiResponse show(ApiCall call) {
-    return ApiResponse.ok(execute(call, it -> describe(it, it.require(call.path("id")))));
+    Detail detail = execute(call, it -> describe(it, it.require(call.path("id"))));
+    Problem problem = detail.problem();
+    return ApiResponse.ok(join(detail, loadOverviews(call, List.of(problem)).get(problem.id())));
   }
 
   private static Detail describe(ProblemQuery query, Problem problem) throws SQLException {
@@ -168,14 +214,14 @@ public final class ProblemRoutes {
     if (dismissed.size() > MAX_DISMISSED) {
       fields.addError("dismiss", "must hold at most " + MAX_DISMISSED + " runs");
     }
+    boolean dismissesAll = fields.flag("dismissAll", false);
     Optional<String> state =
-        dismissed.isEmpty() || fields.any("state").isPresent()
+        (dismissed.isEmpty() && !dismissesAll) || fields.any("state").isPresent()
             ? Optional.of(fields.requiredChoice("state", List.of("open", "muted", "resolved")))
             : Optional.empty();
-    return new Change(state, dismissed);
+    return new Change(state, dismissed, dismissesAll);
   }
 
-  /** A person who resolves a problem gives up its unfinished runs. */
   private static Changed apply(ProblemQuery query, Problem problem, Change change)
       throws SQLException {
     Connection connection = query.connection();
@@ -186,21 +232,23 @@ public final class ProblemRoutes {
     for (String run : named) {
       AuditOutbox.store(connection, note.with("dismissed", run));
     }
-    int count = named.size();
-    if (change.state().isPresent()) {
-      Problem.State state = Problem.State.parse(change.state().get());
-      ProblemTable.setState(connection, problem.id(), state);
-      int others =
-          state == Problem.State.RESOLVED
-              ? UnfinishedRunTable.dismissAll(connection, problem).size()
-              : 0;
-      if (others > 0) {
-        AuditOutbox.store(
-            connection, note.with("dismissed", "all").with("runs", String.valueOf(others)));
-      }
-      count += others;
+    Optional<Problem.State> state = change.state().map(Problem.State::parse);
+    int others =
+        change.dismissesAll() || state.equals(Optional.of(Problem.State.RESOLVED))
+            ? UnfinishedRunTable.closeAll(connection, problem, change.dismissesAll()).size()
+            : 0;
+    if (others > 0) {
+      String effect = change.dismissesAll() ? "dismissed" : "closed";
+      AuditOutbox.store(connection, note.with(effect, "all").with("runs", String.valueOf(others)));
     }
-    return new Changed(query.require(problem.id()), count);
+    if (state.isPresent()) {
+      ProblemTable.setState(connection, problem.id(), state.get());
+    }
+    if (state.equals(Optional.of(Problem.State.OPEN))) {
+      UnfinishedRunTable.reopen(connection, problem);
+    }
+    int closed = change.dismissesAll() ? 0 : others;
+    return new Changed(query.require(problem.id()), named.size() + others - closed, closed);
   }
 
   private ApiResponse customers(ApiCall call) {

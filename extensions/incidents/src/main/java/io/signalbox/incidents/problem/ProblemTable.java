@@ -23,13 +23,14 @@ public final class ProblemTable {
   private static final int MAX_OPEN_PER_TEAM = 100;
 
   private static final String RETURNING =
-      "returning *, state as shown_state, (select sum(runs) from problem_share where problem = p.id) as runs, %s as unfinished"
+      "returning *, subject || other_subjects as subjects, (select sum(runs) from problem_share where problem = p.id) as runs, %s as unfinished"
           .formatted(UnfinishedRunTable.count("problem_occurrence"));
 
   /**
-   * A rule that refuses several targets makes one problem. An open circuit only follows from other
-   * failures, so it waits until those have been examined, and joins their problem. A run that has
-   * recovered leaves the problems that never opened.
+   * A rule that refuses several targets makes one problem. So does an outage: a failure joins the
+   * same failure of another subject of the team, unless the target has worked between the two. An
+   * open circuit only follows from other failures, so it waits until those have been examined, and
+   * joins their problem. A run that has recovered leaves the problems that never opened.
    */
   private static final String RECORD =
       """
@@ -43,23 +44,43 @@ public final class ProblemTable {
       keyed as (select *, left(encode(sha256(convert_to(cast(row(tenant, team, subject, kind, code, rule,
         case when rule is null or rule !~ '^(policy|guardrail|budget|freeze):' then target end) as text), 'UTF8')), 'hex'), 16) as key
         from given),
+      fresh as materialized (select key, tenant, team, target, kind, code, rule, min(at) as at from keyed k
+        where not exists (select from problem where id = k.key and state = 'muted') group by 1, 2, 3, 4, 5, 6, 7),
+      placed as (select *, coalesce(case when target ~ '^(tool|model):' and (kind in ('failure', 'stuck') or code = 'rate_limit_exceeded')
+          and (rule is null or (rule ~ '^status:' and rule !~ '400|409|422'))
+          and code not in ('arguments_invalid', 'taint_hold', 'circuit_open') then (
+          select id from (select id, tenant, team, target, kind, code, rule, last_at as at, false as is_new, state,
+              state in ('open', 'muted') and k.subject = any (subject || other_subjects) as is_member,
+              exists (select from problem_occurrence o where (o.problem, o.run) = (p.id, k.run) offset 0) as has_run from problem p
+            union all select *, true, 'watching', false, false from fresh) p
+          where (p.tenant, p.team, p.target, p.kind, p.code) = (k.tenant, k.team, k.target, k.kind, k.code) and p.rule is not distinct from k.rule
+            and (has_run or is_member or (p.state <> 'muted' and p.at > k.at - interval '1 day' and not exists (
+              select from call_total t where (t.tenant, t.team, t.target) = (k.tenant, k.team, k.target) and t.calls > t.failures
+                and t.at > least(p.at, k.at)
+                and coalesce(cast(t.samples -> 0 ->> 'at' as timestamptz), t.at) between symmetric p.at and k.at)))
+          order by has_run desc, is_member desc, p.state = 'open' desc, is_new, case when is_new then p.at end, p.at desc, id
+          limit 1) end, key) as place from keyed k),
       found as (select distinct on (problem, run) *, coalesce(case when code = 'circuit_open' then (
-          select key from (select key, tenant, team, subject, target, kind, code, at from keyed
-            union all select id, tenant, team, subject, target, kind, code, last_at from problem) p
-          where (p.tenant, p.team, p.subject) = (k.tenant, k.team, k.subject) and p.kind in ('failure', 'stuck')
-            and (p.target = k.target or (k.target = '' and p.target like 'model:%')) and p.at > k.at - interval '1 hour'
-          order by p.code = k.code, p.at desc limit 1) end, key) as problem
-        from keyed k where code <> 'circuit_open' or at < now() - interval '30 seconds'),
+          select place from (select place, tenant, team, array[subject] as subjects, target, kind, code, at from placed
+            union all select id, tenant, team, subject || other_subjects, target, kind, code, last_at from problem) p
+          where (p.tenant, p.team) = (k.tenant, k.team) and p.kind in ('failure', 'stuck') and p.at > k.at - interval '1 hour'
+            and case when k.target = '' then k.subject = any (subjects) and p.target ~ '^(model:|$)' else p.target = k.target end
+          order by p.code = k.code, k.subject = any (subjects) desc, p.at desc limit 1) end, place) as problem
+        from placed k where code <> 'circuit_open' or at < now() - interval '30 seconds'),
       postponed as (insert into problem_check select tenant, run, at + interval '30 seconds' from given
         where code = 'circuit_open' and at >= now() - interval '30 seconds' on conflict do nothing),
-      grouped as (insert into problem as p (id, tenant, team, subject, target, kind, code, rule, last_at)
-        select distinct on (problem) problem, tenant, team, subject, target, kind, code, rule, max(at) over (partition by problem)
-        from found order by problem, key <> problem
-        on conflict (id) do update set last_at = greatest(p.last_at, excluded.last_at) returning *),
+      grouped as (insert into problem as p (id, tenant, team, subject, target, kind, code, rule, last_at, other_subjects)
+        select distinct on (problem) problem, tenant, team, subject, target, kind, code, rule, latest, array_remove(subjects, subject)
+        from found join (select problem, max(at) as latest, array_agg(distinct subject) as subjects from found group by 1) s using (problem)
+        order by problem, key <> problem
+        on conflict (id) do update set last_at = greatest(p.last_at, excluded.last_at), other_subjects = array(
+          select distinct s from unnest(p.other_subjects || excluded.subject || excluded.other_subjects) s where s <> p.subject order by s)
+        returning *),
       added as (insert into problem_occurrence as o
-          (problem, tenant, run, at, task, calls, used, namespace, owner, owner_team, end_user, viewed_run, logged_call)
+          (problem, tenant, run, at, task, calls, used, namespace, owner, owner_team, end_user, viewed_run, logged_call, other_subject)
         select problem, tenant, run, at, task, calls, used, namespace, coalesce(owner, 'administrators'), owner_team,
-          end_user, case when not is_logged then run end, logged_call from found
+          end_user, case when not is_logged then run end, logged_call, case when subject = first_subject then '' else subject end
+        from found join (select id as problem, subject as first_subject from grouped) g using (problem)
         on conflict (problem, run) do update set at = excluded.at, calls = excluded.calls where excluded.at > o.at
         returning problem),
       recovered as (delete from problem_occurrence o using unnest(cast(? as text[]), cast(? as text[])) c (tenant, run)
@@ -90,50 +111,32 @@ public final class ProblemTable {
       """
           + RETURNING;
 
-  /**
-   * Selects the problems {@code o} in which the team's other subjects have the same failure as
-   * {@code p}. A refused request is the fault of its sender, and so belongs to no outage.
-   */
-  private static final String SAME_FAILURE =
+  /** The models of one provider have their own problems, but the team needs only one notice. */
+  private static final String SHARE_NOTICE =
       """
-      (o.tenant, o.team, o.kind, o.code) = (p.tenant, p.team, p.kind, p.code) and o.last_at > now() - interval '1 day'
-        and p.kind in ('failure', 'stuck') and p.code not in ('arguments_invalid', 'taint_hold')
-        and p.rule is null and o.rule is null and p.target ~ '^(tool|model):'
+      update problem p set recipients = o.recipients from problem o
+      where p.id = ? and o.id <> p.id and o.state = 'open' and not o.notice_due and o.last_at > now() - interval '1 hour'
+        and (o.tenant, o.team, o.kind, o.code) = (p.tenant, p.team, p.kind, p.code) and p.rule is null and o.rule is null
+        and p.kind = 'failure' and p.code <> 'model_not_found' and jsonb_array_length(o.recipients) > 0
+        and p.target like 'model:%' and split_part(o.target, '/', 1) = split_part(p.target, '/', 1)
       """;
-
-  /** The models of one provider share their outages. */
-  private static final String IS_OUTAGE_KNOWN =
-      """
-      select from problem p, problem o where p.id = ? and o.id <> p.id and o.state = 'open' and not o.notice_due
-        and split_part(o.target, '/', 1) = split_part(p.target, '/', 1) and %s
-      """
-          .formatted(SAME_FAILURE);
-
-  /** A total has the time of its last call, so a doubtful order counts as a later success. */
-  private static final String IS_TARGET_DOWN =
-      """
-      select from problem p, lateral (select f.at from problem o, lateral (select at from problem_occurrence
-          where problem = o.id and at > greatest(o.resolved_at, now() - interval '1 day') order by at desc limit 5) f
-        where o.target = p.target and %s order by f.at desc offset 4 limit 1) fifth
-      where p.id = ? and not exists (select from call_total t
-        where (t.tenant, t.team, t.target) = (p.tenant, p.team, p.target) and t.at > fifth.at and t.calls > t.failures)
-      """
-          .formatted(SAME_FAILURE);
 
   private static final String NOTIFY =
       """
       with latest as (select distinct on (kind, name) tenant, kind, name, body from resource
         where tenant = ? and (kind = 'channel' or (kind = 'team' and name = ?)) and deleted_at is null
         order by kind, name, ordinal desc),
-      recipient (tenant, channel, address, choice) as (
-        select tenant, json_array_elements_text(body #> '{warn,channels}'), '', 1 from latest where kind = 'team'
-        union select c.tenant, c.name, person ->> 'address', 2
+      recipient (tenant, channel, address, person, choice) as (
+        select tenant, json_array_elements_text(body #> '{warn,channels}'), '', null, 1 from latest where kind = 'team'
+        union select c.tenant, c.name, person ->> 'address', lower(lead), 2
           from latest t, json_array_elements_text(t.body -> 'leads') lead, latest c, json_array_elements(c.body -> 'people') person
           where lower(person ->> 'principal') = lower(lead) and c.body ->> 'kind' <> 'slack'
-        union select tenant, name, '', 3 from latest where kind = 'channel' and name = 'problems')
-      insert into notification (tenant, run, approval, channel, recipient, what, notice)
-      select tenant, '', gen_random_uuid(), channel, address, 'problem', cast(? as json) from recipient
-      where choice = (select min(choice) from recipient)
+        union select tenant, name, '', null, 3 from latest where kind = 'channel' and name = 'problems'),
+      chosen as materialized (select tenant, channel, coalesce(address, '') as address, min(person) as person, gen_random_uuid() as key
+        from recipient where choice = (select min(choice) from recipient) group by 1, 2, 3),
+      sent as (insert into notification (tenant, run, approval, channel, recipient, what, notice)
+        select tenant, '', key, channel, address, 'problem', cast(? as json) from chosen)
+      update problem set recipients = (select coalesce(jsonb_agg(to_jsonb(c) - 'tenant' - 'address'), '[]') from chosen c) where id = ?
       """;
 
   private static final String OPEN =
@@ -192,23 +195,14 @@ public final class ProblemTable {
     return Sql.query(connection, RECORD, Candidate::read, json.toString(), tenants, ids);
   }
 
-  /**
-   * Returns whether the team's last five calls of the target failed, whichever subjects made them.
-   */
-  static boolean isTargetDown(Connection connection, String id) throws SQLException {
-    return Sql.exists(connection, IS_TARGET_DOWN, id);
-  }
-
-  /**
-   * Notes that a problem still exceeds the noise, and tells its team once that it is open. An
-   * outage is announced only by its first problem.
-   */
+  /** Notes that a problem still exceeds the noise, and tells its team once that it is open. */
   static void confirm(Connection connection, String id) throws SQLException {
     Sql.update(connection, "update problem set confirmed_at = now() where id = ?", id);
     for (Problem it : Sql.query(connection, TAKE_NOTICE, Problem::read, id)) {
       CallSeries series = it.series();
-      if (!Sql.exists(connection, IS_OUTAGE_KNOWN, id)) {
-        Sql.update(connection, NOTIFY, series.tenant(), series.team(), Json.tree(it).toString());
+      if (Sql.update(connection, SHARE_NOTICE, id) == 0) {
+        String notice = Json.tree(it).toString();
+        Sql.update(connection, NOTIFY, series.tenant(), series.team(), notice, id);
       }
     }
   }

@@ -18,16 +18,19 @@ import java.util.Optional;
 final class RefusedRequestTable {
   /**
    * A tool is named only if its caller has used it. Otherwise a guessed name would show the changes
-   * of another team's tool.
+   * of another team's tool. A schedule counts as its workflow.
    */
   private static final String INSERT =
       """
       with added as (insert into refused_request (tenant, at, owner, team, subject, target, code, used)
-        select tenant, at, owner, coalesce(team, ''), caller, shown, code,
+        select tenant, at, owner, coalesce(team, scheduled_team, ''), caller, shown, code,
           array[shown, concat('team:', team)] || array(select 'role:' || unnest(roles))
         from jsonb_to_recordset(cast(? as jsonb))
           as r (tenant text, at timestamptz, owner text, team text, roles text[], target text, code text),
-          call_subject('', 'signalbox', '', r.owner, r.team) as caller,
+          regexp_match(r.owner, '^schedule:([^/]+)/(.+)') as flow,
+          call_subject('', coalesce(flow[1], 'signalbox'), flow[2], r.owner, r.team) as caller,
+          lateral (select max(d.team) as scheduled_team from definition_owner d
+            where (d.tenant, d.kind, d.name) = (r.tenant, 'workflow', flow[1] || '/' || flow[2])) d,
           lateral (select case when r.target not like 'tool:%' or exists (select from call_total t where t.calls > t.failures
             and (t.tenant, t.team, t.subject, t.target) = (r.tenant, coalesce(r.team, ''), caller, r.target))
             then r.target else 'tool:(unknown)' end as shown) s returning *)

@@ -35,23 +35,16 @@ import java.util.stream.Stream;
  * people can decide, and those that block a schedule. Each is reported once. Methods block.
  */
 public record StalledRunFinder(ExtensionContext node, Catalog catalog) {
-  private static final double SEARCHES_PER_SECOND = 1.0 / 60;
-  private static final String OLD_APPROVALS =
-      "from approval_view a where status = 'open' and requested_at < now() - interval '2 minutes'";
-  private static final String OVERDUE =
-      "s.kind = 'after' and s.next_at is null and s.paused_at is null and s.last_at < now() - greatest(s.pause, interval '5 minutes')";
-  private static final String DUE =
-      "select 1 %s union all select 1 from schedule s where %s limit 1"
-          .formatted(OLD_APPROVALS, OVERDUE);
+  private static final String OPEN_APPROVALS =
+      "from approval_view a where status = 'open' and requested_at ";
 
-  /** A random sample reaches every approval in time, and needs no stored position. */
-  private static final String APPROVALS =
-      """
-      select tenant, id, run, asked, body from approval_view where (tenant, id) in (select tenant, id %s
-        and not exists (select from problem_occurrence o join problem p on p.id = o.problem
-          where (o.run, o.tenant) = (a.run, a.tenant) and p.code = 'no_approver') order by random() limit 200)
-      """
-          .formatted(OLD_APPROVALS);
+  /** A new approval is searched for often, and an old one only in case an approver has left. */
+  private static final String NEW_APPROVALS =
+      OPEN_APPROVALS + "between now() - interval '1 minute' and now() - interval '10 seconds'";
+
+  private static final String OLD_APPROVALS = OPEN_APPROVALS + "< now() - interval '1 minute'";
+  private static final String OVERDUE =
+      "s.kind = 'after' and s.next_at is null and s.paused_at is null and s.last_at < now() - greatest(s.pause, interval '30 seconds')";
 
   /** A timer ends by itself, and a run that is part of an announced problem needs no second one. */
   private static final String BLOCKERS =
@@ -61,8 +54,10 @@ public record StalledRunFinder(ExtensionContext node, Catalog catalog) {
         and r.status = 'waiting' and now() - r.started_at > all (select 2 * (ended_at - started_at) from run_view e
           where (e.tenant, e.namespace, e.workflow) = (r.tenant, r.namespace, r.workflow) and e.status = 'completed'
           order by e.started_at desc limit 3)
-        and not exists (select from problem_occurrence o join problem p on p.id = o.problem
-          where (o.run, o.tenant) = (r.id, r.tenant) and p.kind = 'stuck' and p.code <> 'taint_hold' and p.openings > 0)
+        and not exists (select from problem_check c where (c.tenant, c.run) = (r.tenant, r.id))
+        and not exists (select from problem p join problem_occurrence o on o.problem = p.id
+          where (p.tenant, p.team) = (r.tenant, coalesce(r.owner_team, '')) and p.kind = 'stuck' and p.code <> 'taint_hold'
+            and p.openings > 0 and o.at >= r.started_at and r.id in (o.run, o.top_run))
       limit 200
       """
           .formatted(OVERDUE);
@@ -87,22 +82,43 @@ public record StalledRunFinder(ExtensionContext node, Catalog catalog) {
 
   private record OpenApproval(RunId run, List<String> asked, ApprovalView view) {}
 
-  /** Searches once a minute, while there is an old approval or an overdue schedule. */
+  /** Starts the searches, each of which rests while it has no candidate. */
   public void start() {
-    RateLimiter pace = RateLimiter.create(SEARCHES_PER_SECOND);
+    repeat("new approvals", 5, NEW_APPROVALS, () -> reportUndecidable(NEW_APPROVALS));
+    repeat("old approvals", 60, OLD_APPROVALS, () -> reportUndecidable(OLD_APPROVALS));
+    repeat(
+        "blocked schedules",
+        15,
+        "from schedule s where " + OVERDUE,
+        () -> report(query(BLOCKERS, StalledRunFinder::readRun), Trouble.Reason.BLOCKED_SCHEDULE));
+  }
+
+  private void repeat(String name, int seconds, String candidates, Runnable search) {
+    RateLimiter pace = RateLimiter.create(1.0 / seconds);
     Runnable work =
         () -> {
           if (pace.tryAcquire()) {
-            report(findUndecidable(), Trouble.Reason.NO_APPROVER);
-            report(query(BLOCKERS, StalledRunFinder::readRun), Trouble.Reason.BLOCKED_SCHEDULE);
+            search.run();
           }
         };
-    node.scheduleWhenDue("stalled runs", work, DUE);
+    node.scheduleWhenDue(name, work, "select 1 " + candidates + " limit 1");
   }
 
-  private List<RunId> findUndecidable() {
+  private void reportUndecidable(String approvals) {
+    // A random sample reaches every approval in time, and needs no stored position.
+    String sql =
+        """
+        select tenant, id, run, asked, body from approval_view where (tenant, id) in (select tenant, id %s
+          and not exists (select from problem_occurrence o join problem p on p.id = o.problem
+            where (o.run, o.tenant) = (a.run, a.tenant) and p.code = 'no_approver') order by random() limit 200)
+        """
+            .formatted(approvals);
+    report(findUndecidable(sql), Trouble.Reason.NO_APPROVER);
+  }
+
+  private List<RunId> findUndecidable(String sql) {
     Map<String, SetMultimap<String, Principal>> byTenant = new HashMap<>();
-    return query(APPROVALS, StalledRunFinder::readApproval).stream()
+    return query(sql, StalledRunFinder::readApproval).stream()
         .flatMap(Optional::stream)
         // A later step of the escalation may still add an approver.
         .filter(it -> it.view().escalated() >= it.view().escalate().size())

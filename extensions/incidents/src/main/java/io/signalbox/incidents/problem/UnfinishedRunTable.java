@@ -18,30 +18,48 @@ public final class UnfinishedRunTable {
 
   /**
    * Joins an occurrence {@code o} to its run {@code own} and to the run {@code top} that a repair
-   * would continue, if they are faulted or wait with an unknown outcome.
+   * would continue, if they are faulted or wait with an unknown outcome. A child that was retried
+   * alone has not finished the work of its faulted parent.
    */
   public static final String STOPPED_RUN =
       """
-      cross join lateral (select status, labels, strpos(cast(waiting_for as text), '"outcome ') > 0 as has_doubt
+      cross join lateral (select status, labels, ended_at, strpos(cast(waiting_for as text), '"outcome ') > 0 as has_doubt
         from run_view v where (v.tenant, v.id) = (o.tenant, o.run) offset 0) own
       join lateral (select id, status, ended_at from run_view v
         where (v.tenant, v.id) = (o.tenant, coalesce(o.top_run, o.run)) and v.namespace <> 'signalbox' offset 0) top
-      on case when top.status = 'faulted' then own.status = 'faulted' or own.has_doubt else top.ended_at is null and own.has_doubt end
+      on case when top.status = 'faulted' then own.status = 'faulted' or coalesce(own.ended_at > top.ended_at, true)
+        else top.ended_at is null and own.has_doubt end
       """;
 
   /** The other problems slow a run down or make it wait, but do not fail it. */
   private static final String FAILS_RUNS =
       "p.kind in ('failure', 'denial', 'limit', 'stuck') and p.code not in ('taint_hold', 'no_approver', 'blocked_schedule')";
 
+  /**
+   * Takes runs off the list. Those that are not given up can still be repaired until the problem
+   * returns, and can be given up later.
+   */
   private static final String DISMISS =
       """
-      with chosen as (select o.run, top.id from problem p join problem_occurrence o on o.problem = p.id %s
-        where p.id = ? and %s and %s and (? or top.id = any (?))),
-      dismissed as (update problem_occurrence set dismissed_at = greatest(now(), at)
-        where run in (select run from chosen) and tenant = ? and (problem = ? or not ?))
+      with wanted (problem, tenant, is_all, runs, gives_up) as (values (?, ?, ?, cast(? as text[]), ?)),
+      chosen as (select o.run, top.id from wanted w join problem p on p.id = w.problem join problem_occurrence o on o.problem = p.id %s
+        where %s and ((%s) or (gives_up and not o.is_given_up and o.dismissed_at >= o.at)) and (is_all or top.id = any (runs))),
+      dismissed as (update problem_occurrence o set dismissed_at = greatest(now(), at), is_given_up = gives_up from wanted w
+        where run in (select run from chosen) and o.tenant = w.tenant and (o.problem = w.problem or not is_all))
       select distinct id from chosen order by id
       """
           .formatted(STOPPED_RUN, FAILS_RUNS, IS_PENDING);
+
+  /** A repair in progress must not send a run that a person has given up since it began. */
+  private static final String WITHDRAW =
+      """
+      update repair_run set state = 'skipped', detail = 'A person has dismissed it.' where state = 'pending' and run = any (?)
+        and repair in (select id from repair where ended_at is null and request ->> 'tenant' = ? and (problem = ? or not ?))
+      """;
+
+  /** Whether a repair leaves out the occurrence {@code o} unless its run is named. */
+  public static final String IS_DISMISSED =
+      "o.dismissed_at >= o.at and (o.is_given_up or o.dismissed_at < (select last_at from problem where id = o.problem))";
 
   /** A completed or cancelled run cannot be retried, and neither can a chat or a job. */
   static final String FORGET_FINISHED =
@@ -78,28 +96,34 @@ public final class UnfinishedRunTable {
     }
   }
 
-  /** Dismisses all unfinished runs of the problem, and returns them. Other problems keep them. */
-  static List<String> dismissAll(Connection connection, Problem problem) throws SQLException {
-    return dismiss(connection, problem, true, List.of());
+  /** Closes all unfinished runs of the problem, and returns them. Other problems keep them. */
+  static List<String> closeAll(Connection connection, Problem problem, boolean givesUp)
+      throws SQLException {
+    return dismiss(connection, problem, true, List.of(), givesUp);
+  }
+
+  /** Lists the runs again that resolving the problem has closed, unless it has returned since. */
+  static void reopen(Connection connection, Problem problem) throws SQLException {
+    String sql =
+        "update problem_occurrence o set dismissed_at = 'epoch' where problem = ? and dismissed_at >= at and not (%s)"
+            .formatted(IS_DISMISSED);
+    Sql.update(connection, sql, problem.id());
   }
 
   /** Dismisses those of the runs that are unfinished, in all their problems, and returns them. */
   static List<String> dismiss(Connection connection, Problem problem, List<String> runs)
       throws SQLException {
-    List<String> dismissed = dismiss(connection, problem, false, runs);
-    String withdraw =
-        """
-        update repair_run set state = 'skipped', detail = 'A person has dismissed it.' where state = 'pending' and run = any (?)
-          and repair in (select id from repair where ended_at is null and request ->> 'tenant' = ?)
-        """;
-    Sql.update(connection, withdraw, dismissed, problem.series().tenant());
-    return dismissed;
+    return runs.isEmpty() ? runs : dismiss(connection, problem, false, runs, true);
   }
 
   private static List<String> dismiss(
-      Connection connection, Problem problem, boolean isAll, List<String> runs)
+      Connection connection, Problem problem, boolean isAll, List<String> runs, boolean givesUp)
       throws SQLException {
-    Object[] values = {problem.id(), isAll, runs, problem.series().tenant(), problem.id(), isAll};
-    return Sql.query(connection, DISMISS, row -> row.getString("id"), values);
+    Object[] values = {problem.id(), problem.series().tenant(), isAll, runs, givesUp};
+    List<String> dismissed = Sql.query(connection, DISMISS, row -> row.getString("id"), values);
+    if (givesUp) {
+      Sql.update(connection, WITHDRAW, dismissed, problem.series().tenant(), problem.id(), isAll);
+    }
+    return dismissed;
   }
 }

@@ -65,7 +65,7 @@ final class RepairPlanner {
   /** Why a run is left out, although it could be repaired. */
   enum Omission {
     EXCLUDED("The request has excluded it."),
-    DISMISSED("A person has dismissed it, or has resolved its problem since."),
+    DISMISSED("A person has dismissed it, or it belongs to an earlier outage that was resolved."),
     REJECTED("A person has rejected its request."),
     OTHER_FAULT("It has another fault now. Repair it through the problem of that fault."),
     DUPLICATE("Another run has made the same write or will make it, or has the same input.");
@@ -195,11 +195,13 @@ final class RepairPlanner {
             .filter(it -> isSkipped || preview.sends().contains(it.getValue().call()))
             .toList();
     listener.accept(run, unsent.stream().map(Map.Entry::getValue).toList());
-    // A run that failed before any write is known only by its input.
-    Set<Key> own =
-        unsent.isEmpty()
-            ? Set.of(keyOfInput(run, work))
-            : unsent.stream().map(it -> keyOf(run, it.getKey())).collect(Collectors.toSet());
+    Set<Key> ofWrites =
+        unsent.stream()
+            .filter(it -> it.getValue().hasValue())
+            .map(it -> keyOf(run, it.getKey()))
+            .collect(Collectors.toSet());
+    // A run that failed before any write with arguments is known only by its input.
+    Set<Key> own = ofWrites.isEmpty() ? Set.of(keyOfInput(run, work)) : ofWrites;
     Optional<Omission> omission =
         isDismissed ? Optional.of(Omission.DISMISSED) : findOmission(run, work);
     if (!isDismissed) {

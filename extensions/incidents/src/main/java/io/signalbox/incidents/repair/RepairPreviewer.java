@@ -87,7 +87,8 @@ record RepairPreviewer(ApiCall call, RepairWorker worker) {
               preview.from(),
               reason,
               preview.sends(),
-              preview.keptWrites());
+              preview.keptWrites(),
+              List.of());
     }
     Optional<String> twin =
         entry

@@ -45,23 +45,24 @@ public record RepairRoutes(ExtensionContext node, ModuleClients modules) {
   /** Dismissed runs come last, so that they cannot use up the limit. */
   private static final String STOPPED =
       """
-      select top.id, o.top_run is null and own.labels ->> 'parent' is not null as may_be_child, o.dismissed_at >= o.at as is_dismissed
+      select top.id, o.top_run is null and own.labels ->> 'parent' is not null as may_be_child, %s as is_dismissed
       from problem_occurrence o %s where o.tenant = ? and o.problem = ? and o.viewed_run is not null and o.namespace <> 'signalbox'
         and {readable} order by is_dismissed, o.at desc limit %d
       """
-          .formatted(UnfinishedRunTable.STOPPED_RUN, MAX_RUNS);
+          .formatted(UnfinishedRunTable.IS_DISMISSED, UnfinishedRunTable.STOPPED_RUN, MAX_RUNS);
 
   /** Runs that have failed again come last, so that one hopeless run cannot block the others. */
   private static final String TOPS =
       """
-      select id, namespace, workflow, owner, owner_team, end_user from run_view v
+      select id, namespace, workflow, owner, owner_team, end_user, status from run_view v
       where tenant = ? and id = any (?) and status not in ('completed', 'cancelled') and namespace <> 'signalbox' and {readable}
       order by (select max(at) from audit_entry where persistence_id = 'run|' || v.tenant || '|' || v.id)
       """;
 
   private record Stopped(String run, boolean mayBeChild, boolean isDismissed) {}
 
-  private record Candidate(String run, WorkflowRef workflow, Owner owner, boolean isDismissed) {}
+  private record Candidate(
+      String run, WorkflowRef workflow, Owner owner, boolean isFaulted, boolean isDismissed) {}
 
   /** Has this node take part in the work on repairs, and returns the routes. */
   public List<HttpEndpoint> start() {
@@ -129,9 +130,7 @@ public record RepairRoutes(ExtensionContext node, ModuleClients modules) {
             resendsUnknown,
             selection,
             true);
-    return isDryRun
-        ? preview(call, repair, candidates)
-        : begin(call, repair, idsOf(chosen.stream()));
+    return isDryRun ? preview(call, repair, candidates) : begin(call, repair, chosen);
   }
 
   private static Set<String> readRuns(JsonFieldReader fields, String name) {
@@ -167,12 +166,16 @@ public record RepairRoutes(ExtensionContext node, ModuleClients modules) {
     return candidates.map(Candidate::run).toList();
   }
 
-  private ApiResponse begin(ApiCall call, Repair repair, List<String> runs) {
+  private ApiResponse begin(ApiCall call, Repair repair, List<Candidate> runs) {
     if (runs.isEmpty()) {
       throw ProblemException.conflict(
           "The problem has no unfinished run that you may retry. Chats, jobs and single calls are never sent again, and dismissed runs only if you include them.");
     }
-    Repair current = store().start(repair, runs) ? repair : find(call);
+    if (!repair.resendsUnknown() && runs.stream().noneMatch(Candidate::isFaulted)) {
+      throw ProblemException.conflict(
+          "The problem's runs wait for calls that may have taken effect. Check those in the other system. If they had none, repair with --resend-unknown (resendUnknown).");
+    }
+    Repair current = store().start(repair, idsOf(runs.stream())) ? repair : find(call);
     if (!current.caller().id().equals(call.caller().id())
         || !current.version().equals(repair.version())
         || !current.selection().equals(repair.selection())
@@ -211,6 +214,7 @@ public record RepairRoutes(ExtensionContext node, ModuleClients modules) {
                 row.getString("id"),
                 new WorkflowRef(row.getString("namespace"), row.getString("workflow"), ""),
                 OwnerColumns.read(row),
+                row.getString("status").equals("faulted"),
                 isDismissed.getOrDefault(row.getString("id"), false));
     return findReadable(call, TOPS, readCandidate, call.tenant(), List.copyOf(isDismissed.keySet()))
         .stream()
@@ -238,7 +242,7 @@ public record RepairRoutes(ExtensionContext node, ModuleClients modules) {
   private Repair.Version findVersion(ApiCall call, Set<WorkflowRef> workflows, String version) {
     if (workflows.size() > 1) {
       throw ProblemException.invalid(
-          "The runs belong to several workflows. Migrate them first, and repair without a version.");
+          "The runs belong to several workflows, but a version belongs to one. Exclude the runs of the others, or migrate the runs first and repair without a version.");
     }
     WorkflowRef from = workflows.iterator().next();
     WorkflowCatalog catalog = modules.catalogFor(call).workflows();

@@ -196,21 +196,36 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
   }
 
   private void retry(RepairStore.Item item, RunId run, Fault fault) {
+    if (store.database().callOrRefuse(it -> reader(it, run).hasRetriedChild(fault.at()))) {
+      onUnfinished(item, List.of("child"));
+      return;
+    }
     RetryPreview preview = inspect(run);
     if (preview.reason().isPresent()) {
       skip(item, preview.reason().get());
     } else if (store.beginRetry(repair, run.id(), fault)) {
-      migrate(run, false);
-      // These steps can outlast the claim, so the retry names its fault. Release 0.5 ignores that.
-      Optional<Instant> at = Optional.of(fault.at());
-      if (!join(modules.runs().get(run)).endedAt().equals(at)) {
-        return;
+      // A child that has failed again in this repair is not sent back a second time.
+      var children =
+          preview.children().stream().filter(it -> it.faultedAt().isBefore(item.since())).toList();
+      for (RetryPreview.ChildRetry it : children) {
+        sendRetry(new RunId(run.tenant(), it.run()), Optional.of(it.from()), it.faultedAt());
       }
+      if (children.isEmpty()) {
+        migrate(run, false);
+        sendRetry(run, preview.from(), fault.at());
+      }
+    }
+  }
+
+  /** The steps before it can outlast the claim, so it names its fault. Release 0.5 ignores that. */
+  private void sendRetry(RunId run, Optional<String> from, Instant faultedAt) {
+    Optional<Instant> at = Optional.of(faultedAt);
+    if (join(modules.runs().get(run)).endedAt().equals(at)) {
       String by = repair.caller().id();
       Function<ActorRef<RunReply>, RunCommand> retry =
           to ->
               new RunCommand.Control(
-                  Verb.RETRY, by, Optional.empty(), preview.from(), Optional.empty(), 0, at, to);
+                  Verb.RETRY, by, Optional.empty(), from, Optional.empty(), 0, at, to);
       join(modules.runs().ask(run, retry));
     }
   }

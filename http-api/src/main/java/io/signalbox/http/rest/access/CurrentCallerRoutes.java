@@ -22,13 +22,17 @@ import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.audit.AuditArchive;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** The routes that show a caller its identity, its permissions and who has read its content. */
 public record CurrentCallerRoutes(ModuleClients modules, AuditArchive archive) {
   public List<HttpEndpoint> endpoints() {
     return List.of(
         HttpEndpoint.get("/v1/me", this::me).anyAuthenticated(OwnerRule.HANDLER),
+        HttpEndpoint.get("/v1/me/choices", this::listChoices).anyAuthenticated(OwnerRule.HANDLER),
         HttpEndpoint.get("/v1/me/readings", this::listReadings)
             .anyAuthenticated(OwnerRule.HANDLER));
   }
@@ -60,6 +64,22 @@ public record CurrentCallerRoutes(ModuleClients modules, AuditArchive archive) {
     TenantRoles defined = join(MemberDefaultNotice.loadRoles(modules, call));
     return ApiResponse.ok(
         MemberDefaultNotice.addTo(body, defined, principal.id(), principal.roles()));
+  }
+
+  /** Authors and leads must name roles and channels, whose definitions they may not read. */
+  private ApiResponse listChoices(ApiCall call) {
+    Principal caller = call.caller();
+    Set<String> roles = new TreeSet<>();
+    Set<String> channels = new TreeSet<>();
+    if (caller.rights().allowsInAnyNamespace("workflow:write")
+        || !caller.membership().led().isEmpty()) {
+      CatalogSearch search = new CatalogSearch(modules, call.tenant());
+      roles.addAll(List.of(Role.ADMIN, Role.APPROVER));
+      roles.addAll(search.names("role", _ -> true));
+      caller.membership().teams().forEach(it -> roles.add("team:" + it));
+      channels.addAll(search.names("channel", _ -> true));
+    }
+    return ApiResponse.ok(Map.of("roles", roles, "channels", channels));
   }
 
   private ApiResponse listReadings(ApiCall call) {

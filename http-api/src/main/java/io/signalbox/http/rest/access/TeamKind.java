@@ -11,6 +11,7 @@ import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.http.rest.support.BudgetJson;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.GlobPattern;
+import io.signalbox.protocol.access.LeadChanges;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Team;
@@ -20,6 +21,7 @@ import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.math.BigDecimal;
@@ -32,11 +34,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
- * Teams. Members read their own teams. A lead changes the members and their allowances, within the
- * budget that an administrator gave the team.
+ * Teams. Members read their own teams. A lead changes the channels, the members and their
+ * allowances, within the budget that an administrator gave the team.
  */
 public record TeamKind() implements ResourceKind<Team> {
   private static final Pattern PERSON = Pattern.compile("user:[!-~]{1,255}");
@@ -56,15 +57,7 @@ public record TeamKind() implements ResourceKind<Team> {
 
   /** The fields that a lead cannot change. */
   private static final List<String> ADMINISTERED =
-      List.of(
-          "description",
-          "leads",
-          "groups",
-          "models",
-          "tools",
-          "budget",
-          "forbiddenOptions",
-          "warn");
+      List.of("description", "leads", "groups", "models", "tools", "budget", "forbiddenOptions");
 
   @Override
   public Identity identity() {
@@ -145,22 +138,26 @@ public record TeamKind() implements ResourceKind<Team> {
     if (!team.allowances().keySet().stream().allMatch(PERSON.asMatchPredicate())) {
       FormatLevel.of(context.modules().quotas().system()).require(8, "The cap of a service");
     }
+    List<String> fixed = new ArrayList<>();
     if (call.isLimitedToOwn()) {
       if (!call.caller().membership().led().contains(name)) {
         throw LeadAccess.refuse(call);
       }
-      checkChangeByLead(
-          call, Json.MAPPER.convertValue(find(context, name).body(), Team.class), team);
+      CatalogResource stored = find(context, name);
+      Team before = Json.MAPPER.convertValue(stored.body(), Team.class);
+      checkChangeByLead(call, before, team);
+      checkWarningByLead(call, LeadChanges.parse(stored.source()), before, team);
       requireNoAdoption(context, team);
+      fixed.addAll(ADMINISTERED);
+      fixed.add(FIXED_CAPS);
+      if (before.warn().equals(team.warn())) {
+        fixed.add("warn");
+      }
     }
     // The allowances are sorted, so that an unchanged team keeps its digest on every node.
     ObjectNode body = (ObjectNode) Json.tree(team);
     body.set("allowances", Json.tree(new TreeMap<>(team.allowances())));
     findFixedCaps(context, team).forEach(it -> body.withArrayProperty(FIXED_CAPS).add(it));
-    List<String> fixed =
-        call.isLimitedToOwn()
-            ? Stream.concat(ADMINISTERED.stream(), Stream.of(FIXED_CAPS)).toList()
-            : List.of();
     return context.save(catalog -> catalog.put(call.tenant(), Team.KIND, name, body, fixed));
   }
 
@@ -218,6 +215,24 @@ public record TeamKind() implements ResourceKind<Team> {
     }
   }
 
+  /** A lead must not silence the warnings that an administrator has asked for. */
+  private static void checkWarningByLead(
+      ApiCall call, LeadChanges byLeads, Team before, Team after) {
+    var none = new Team.Warning(Budget.Warning.DEFAULT_PERCENT, List.of());
+    Team.Warning old = before.warn().orElse(none);
+    Team.Warning changed = after.warn().orElse(none);
+    if (old.percent() != changed.percent()) {
+      throw LeadAccess.refuse(call, "A lead cannot change warn.percent.");
+    }
+    for (String channel : old.channels()) {
+      if (!changed.channels().contains(channel) && !byLeads.hasChannel(channel)) {
+        throw LeadAccess.refuse(
+            call,
+            "A lead cannot remove the channel %s, which an administrator set.".formatted(channel));
+      }
+    }
+  }
+
   private static void checkChangeByLead(ApiCall call, Team before, Team after) {
     JsonNode old = Json.tree(before);
     JsonNode changed = Json.tree(after);
@@ -226,7 +241,7 @@ public record TeamKind() implements ResourceKind<Team> {
     if (!forbidden.isEmpty()) {
       throw LeadAccess.refuse(
           call,
-          "A lead may change only members, memberBudget and allowances, but this request changes %s. Send the other fields as GET returns them."
+          "A lead may change only members, memberBudget, allowances and warn.channels, but this request changes %s. Send the other fields as GET returns them."
               .formatted(String.join(", ", forbidden)));
     }
     for (String member : after.members()) {

@@ -44,6 +44,8 @@ public record TeamSaveFilter(ModuleClients modules, PersonDirectory people) {
         && !call.isLimitedToOwn()
         && call.json() instanceof ObjectNode file
         && (file.path("members").isArray() || !file.has("members"))
+        && (file.path("warn").isObject() || !file.hasNonNull("warn"))
+        && (file.at("/warn/channels").isArray() || !file.path("warn").hasNonNull("channels"))
         && (file.path("allowances").isObject() || !file.has("allowances"))) {
       Blocking.await(
               new NamedResourceHandler(modules, Team.KIND).findIfExists(call, call.path("name")))
