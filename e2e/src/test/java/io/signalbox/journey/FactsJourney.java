@@ -160,6 +160,31 @@ class FactsJourney {
     assertThat(refunds()).isOne();
   }
 
+  @Test
+  void aLookupCanNameTheEndUserToItsServiceButCannotWaitForAnAccount() throws Exception {
+    String tool =
+        "{kind: http, description: d, risk: read, config: {method: post, url: '%s/%s/order', body: arguments, authentication: {user: {method: %s}}}}";
+    String path = "/v1/tools/" + name + "_order";
+    admin.put(path, tool.formatted(MODEL.outside().url(), name, "token")).expect(201);
+    assertThat(admin.put("/v1/policies/" + name, policy("")).problem(422).toString())
+        .contains("a person's account");
+
+    admin.put(path, tool.formatted(MODEL.outside().url(), name, "assertion")).expect(201);
+    admin.put("/v1/policies/" + name, policy("")).expect(201);
+    refund("bob").problem(403);
+    refund("ann").expect(200);
+  }
+
+  @Test
+  void aResultThatIsStoredAsABlobIsRead() throws Exception {
+    String order =
+        "{\"customer\": \"ann\", \"dollars\": 1, \"note\": \"" + "x".repeat(40_000) + "\"}";
+    MODEL.outside().on("/" + name + "/order", _ -> RecordingService.Said.json(200, order));
+    admin.put("/v1/policies/" + name, policy("")).expect(201);
+
+    refund("ann").expect(200);
+  }
+
   private JsonNode awaitApproval(int shown) throws Exception {
     return Eventually.get(
             "an approval shows " + shown,

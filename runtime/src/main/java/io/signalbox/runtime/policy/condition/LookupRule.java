@@ -18,7 +18,9 @@ public final class LookupRule {
     if (tool.trust().outside()) {
       return Optional.of("it discloses its arguments outside");
     }
-    if (tool.confirm() || !tool.approvers().isEmpty() || ConnectionTarget.of(tool).isPresent()) {
+    if (tool.confirm()
+        || !tool.approvers().isEmpty()
+        || ConnectionTarget.of(tool).filter(ConnectionTarget::needsConnection).isPresent()) {
       return Optional.of("it needs a confirmation, an approval or a person's account");
     }
     return Optional.of("the run executes it itself").filter(_ -> InternalTools.isInternal(tool));

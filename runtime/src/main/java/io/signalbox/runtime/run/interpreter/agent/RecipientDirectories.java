@@ -7,6 +7,7 @@ import io.signalbox.analysis.taint.TaintAnalyzer;
 import io.signalbox.analysis.taint.TaintContext;
 import io.signalbox.analysis.taint.TaintFinding;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.condition.CallFacts;
@@ -67,7 +68,7 @@ public record RecipientDirectories(DecisionContext context, TaskExecution caller
     return context.rules().tool(wanted.tool()).stream()
         .flatMap(it -> it.trust().directories().stream())
         .flatMap(it -> Stream.ofNullable(context.rules().tools().get(it)))
-        .filter(it -> LookupRule.findObstacle(it).isEmpty())
+        .filter(it -> LookupRule.findObstacle(it).isEmpty() && ConnectionTarget.of(it).isEmpty())
         .toList();
   }
 
