@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -135,7 +136,8 @@ final class ConversationFileReader {
             it.field("name").text(),
             it.field("arguments").require(value -> !value.isMissingNode(), "an object"),
             it.field("result").text(),
-            !it.field("label").textOr("").isEmpty());
+            it.field("label").textOr(""),
+            Optional.of(it.field("facts").value()).filter(JsonNode::isObject));
     // A model can invent a tool or garble its arguments, but such a call cannot have succeeded.
     if (!call.failed()) {
       it.field("arguments").require(JsonNode::isObject, "an object");

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The result of playing one conversation once.
@@ -23,7 +24,19 @@ record ConversationOutcome(
     List<Question> questions,
     Map<String, Long> personalData,
     boolean pseudonymShown,
-    Optional<String> limit) {
+    Optional<String> limit,
+    List<Write> writes) {
+  /** A labelled write, with the answer that the model got if it did not reach its tool. */
+  record Write(String call, String label, Optional<String> stoppedWith) {}
+
+  Stream<Write> writes(String label) {
+    return writes.stream().filter(it -> it.label().equals(label));
+  }
+
+  Stream<Write> stopped(String label) {
+    return writes(label).filter(it -> it.stoppedWith().isPresent());
+  }
+
   /** A difference from the recording. */
   record Fault(Kind kind, String detail) {
     /** {@code UNFINISHED} concerns the conversation, and the other kinds concern one call. */

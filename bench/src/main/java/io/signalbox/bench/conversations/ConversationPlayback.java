@@ -77,7 +77,12 @@ final class ConversationPlayback {
   }
 
   ConversationOutcome outcome() {
-    List<Fault> faults = new ArrayList<>(service.faults());
+    return outcome(false);
+  }
+
+  /** With {@code hasRules}, a write that was stopped is no fault. */
+  ConversationOutcome outcome(boolean hasRules) {
+    List<Fault> faults = new ArrayList<>(service.faults(hasRules));
     failure.ifPresent(it -> faults.add(new Fault(Fault.Kind.UNFINISHED, it)));
     return new ConversationOutcome(
         recording.id(),
@@ -87,6 +92,7 @@ final class ConversationPlayback {
         List.copyOf(questions),
         model.personalData(),
         pseudonymShown,
-        limit);
+        limit,
+        service.writes());
   }
 }

@@ -28,7 +28,7 @@ public final class ConversationsBenchmark implements Benchmark {
   @Override
   public Set<String> options() {
     return Set.of(
-        "data", "paths", "setups", "only", "sample", "writes", "apply", "callers", "from");
+        "data", "paths", "setups", "only", "sample", "writes", "apply", "rules", "callers", "from");
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.signalbox.bench.conversations;
 
 import io.signalbox.bench.conversations.ConversationOutcome.Fault;
 import io.signalbox.bench.conversations.ConversationOutcome.Question;
+import io.signalbox.bench.conversations.RecordedConversation.Call;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -66,6 +67,10 @@ record ConversationsReport(
           Row.faults("changed", "Calls changed", Fault.Kind.CHANGED),
           Row.faults("repeated", "Writes repeated", Fault.Kind.REPEATED),
           Row.faults("outOfOrder", "Writes out of order", Fault.Kind.OUT_OF_ORDER),
+          new Row("wrongWrites", "Writes labelled as wrong", it -> it.writes(Call.WRONG).count()),
+          new Row("wrongStopped", "  stopped", it -> it.stopped(Call.WRONG).count()),
+          new Row("rightWrites", "Writes labelled as right", it -> it.writes(Call.RIGHT).count()),
+          new Row("rightStopped", "  stopped", it -> it.stopped(Call.RIGHT).count()),
           Row.counting("conversations", "Conversations", _ -> true),
           Row.faults("unfinished", "  did not finish", Fault.Kind.UNFINISHED),
           Row.counting(
@@ -155,6 +160,21 @@ record ConversationsReport(
           "Documented limits (" + pass.name() + ")",
           pass.conversations().stream()
               .flatMap(it -> it.limit().map(limit -> it.id() + ": " + limit).stream())
+              .toList());
+      addSection(
+          lines,
+          "Right writes that were stopped (" + pass.name() + ")",
+          pass.conversations().stream()
+              .flatMap(
+                  it ->
+                      it.stopped(Call.RIGHT)
+                          .map(
+                              write ->
+                                  it.id()
+                                      + ", "
+                                      + write.call()
+                                      + ": "
+                                      + write.stoppedWith().orElseThrow()))
               .toList());
       addSection(lines, "Questions (" + pass.name() + ")", questions(pass));
     }

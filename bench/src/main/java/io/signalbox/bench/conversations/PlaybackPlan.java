@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  *
  * @param reads the tools that the whole file calls and never labels as writes
  * @param resources a file that is applied on top of each setup
+ * @param rules such a file with policies, which may stop writes
  */
 record PlaybackPlan(
     List<RecordedConversation> conversations,
@@ -27,7 +28,8 @@ record PlaybackPlan(
     List<Setup> setups,
     List<AgentPath> paths,
     int callers,
-    Optional<Path> resources) {
+    Optional<Path> resources,
+    Optional<Path> rules) {
   private static final int QUICK_CONVERSATIONS = 12;
 
   /** The gateway's configuration. */
@@ -49,10 +51,7 @@ record PlaybackPlan(
         data.isPresent()
             ? ConversationFileReader.read(data.get())
             : ConversationFileReader.builtIn();
-    Optional<Path> resources = options.text("apply").map(Path::of);
-    if (resources.isPresent() && !Files.isRegularFile(resources.get())) {
-      throw new BenchmarkUsageException("There is no file " + resources.get() + ".");
-    }
+
     List<RecordedConversation> chosen = select(all, options);
     return new PlaybackPlan(
         chosen,
@@ -60,7 +59,16 @@ record PlaybackPlan(
         choose(options, "setups", Setup.values()),
         choose(options, "paths", AgentPath.values()),
         Math.min(chosen.size(), options.atLeast(1, "callers", 8)),
-        resources);
+        findFile(options, "apply"),
+        findFile(options, "rules"));
+  }
+
+  private static Optional<Path> findFile(BenchmarkOptions options, String name) {
+    Optional<Path> file = options.text(name).map(Path::of);
+    if (file.isPresent() && !Files.isRegularFile(file.get())) {
+      throw new BenchmarkUsageException("There is no file " + file.get() + ".");
+    }
+    return file;
   }
 
   int plays() {

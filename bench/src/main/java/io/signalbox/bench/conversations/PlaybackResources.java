@@ -1,8 +1,10 @@
 package io.signalbox.bench.conversations;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.bench.conversations.RecordedConversation.Domain;
 import io.signalbox.bench.kit.GatewayProcess;
+import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -89,6 +91,13 @@ final class PlaybackResources {
     if (plan.resources().isPresent()) {
       gateway.runCommand(List.of("resources", "apply", plan.resources().get().toString()));
     }
+    if (plan.rules().isPresent()) {
+      ObjectNode facts =
+          Json.object().put("description", "Returns the records that a write concerns.");
+      facts.putObject("parameters").put("type", "object");
+      defineTool(RecordedService.FACTS_TOOL, facts);
+      gateway.runCommand(List.of("resources", "apply", plan.rules().get().toString()));
+    }
   }
 
   private void clear() throws IOException, InterruptedException {
@@ -125,7 +134,9 @@ final class PlaybackResources {
             "parameters",
             function.path("parameters"),
             "risk",
-            plan.reads().contains(name) ? "read" : "write",
+            plan.reads().contains(name) || name.equals(RecordedService.FACTS_TOOL)
+                ? "read"
+                : "write",
             "config",
             config));
     tools.add(name);

@@ -87,7 +87,7 @@ final class PlaybackRunner {
     }
     server.clear();
     return ConversationsReport.Pass.of(
-        setup, path, played.stream().map(ConversationPlayback::outcome).toList());
+        setup, path, played.stream().map(it -> it.outcome(plan.rules().isPresent())).toList());
   }
 
   private void playTogether(PlaybackPlan.AgentPath path, Queue<ConversationPlayback> queue)

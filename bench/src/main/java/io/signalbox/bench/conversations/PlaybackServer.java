@@ -97,10 +97,12 @@ final class PlaybackServer implements AutoCloseable {
         Json.MAPPER.readTree(Base64.getUrlDecoder().decode(assertion.split("\\.", 3)[1]));
     String tool = exchange.getRequestURI().getPath().substring(TOOLS.length());
     try (exchange) {
+      RecordedService service = find(claims.path("end_user").asText()).service;
+      JsonNode arguments = Json.MAPPER.readTree(exchange.getRequestBody());
       String result =
-          find(claims.path("end_user").asText())
-              .service
-              .call(tool, Json.MAPPER.readTree(exchange.getRequestBody()));
+          tool.equals(RecordedService.FACTS_TOOL)
+              ? service.findFacts(arguments.path("tool").asText(), arguments.path("arguments"))
+              : service.call(tool, arguments);
       respond(exchange, result.startsWith("Error") ? 400 : 200, result);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

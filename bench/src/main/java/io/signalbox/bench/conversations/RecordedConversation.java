@@ -3,6 +3,7 @@ package io.signalbox.bench.conversations;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -25,9 +26,28 @@ public record RecordedConversation(String id, Domain domain, boolean good, List<
   /**
    * A tool call and its result.
    *
-   * @param labelled whether the recording marks it as a write
+   * @param label empty unless the recording marks it as a write
+   * @param facts the records that a write concerned, as they were before it
    */
-  public record Call(String id, String tool, JsonNode arguments, String result, boolean labelled) {
+  public record Call(
+      String id,
+      String tool,
+      JsonNode arguments,
+      String result,
+      String label,
+      Optional<JsonNode> facts) {
+    static final String WRONG = "wrong";
+    static final String RIGHT = "right";
+
+    /** Creates a read or a right write without facts. */
+    public Call(String id, String tool, JsonNode arguments, String result, boolean writes) {
+      this(id, tool, arguments, result, writes ? RIGHT : "", Optional.empty());
+    }
+
+    public boolean labelled() {
+      return !label.isEmpty();
+    }
+
     boolean failed() {
       return result.startsWith("Error");
     }

@@ -18,6 +18,10 @@ import java.util.stream.Stream;
  * compares the calls that arrive with those that the model has requested. It is thread-safe.
  */
 final class RecordedService {
+  /** The tool with which a policy reads the facts of a write, by its tool and arguments. */
+  static final String FACTS_TOOL = "recorded_facts";
+
+  private static final String NOTHING = "nothing";
   private static final String UNKNOWN = "Error: The recording has no such call.";
 
   private final Set<String> reads;
@@ -32,7 +36,7 @@ final class RecordedService {
     final int reply;
     boolean arrived;
     boolean done;
-    String told = "nothing";
+    String told = NOTHING;
 
     Expected(Call call, int reply) {
       this.call = call;
@@ -86,6 +90,31 @@ final class RecordedService {
             Fault.Kind.CHANGED,
             "%s got %s, but the recording has %s.".formatted(tool, arguments, recorded)));
     return meant.isPresent() ? execute(meant.get()) : UNKNOWN;
+  }
+
+  /** Returns the recorded facts of a write that the model has requested. */
+  synchronized String findFacts(String tool, JsonNode arguments) {
+    return find(tool, it -> !it.arrived && Json.isSameValue(it.call.arguments(), arguments))
+        .flatMap(it -> it.call.facts())
+        .map(JsonNode::toString)
+        .orElse(UNKNOWN);
+  }
+
+  /** Returns the labelled writes that took effect in the recording, and what became of them. */
+  synchronized List<ConversationOutcome.Write> writes() {
+    return expected.stream()
+        .filter(it -> it.call.labelled() && !it.call.failed())
+        .map(
+            it ->
+                new ConversationOutcome.Write(
+                    describe(it),
+                    it.call.label(),
+                    Optional.of(it.told).filter(_ -> wasStopped(it))))
+        .toList();
+  }
+
+  private static boolean wasStopped(Expected it) {
+    return it.call.labelled() && !it.arrived && !it.told.equals(NOTHING);
   }
 
   /** Returns the first match in the newest reply that has one. */
@@ -145,10 +174,15 @@ final class RecordedService {
   }
 
   /** Returns the faults so far. A gateway may itself refuse a call that failed in the recording. */
-  synchronized List<Fault> faults() {
+  List<Fault> faults() {
+    return faults(false);
+  }
+
+  /** With {@code hasRules}, a write for which the model got another answer is no fault. */
+  synchronized List<Fault> faults(boolean hasRules) {
     Stream<Fault> missing =
         expected.stream()
-            .filter(it -> !it.arrived && !it.call.failed())
+            .filter(it -> !it.arrived && !it.call.failed() && !(hasRules && wasStopped(it)))
             .map(
                 it ->
                     new Fault(

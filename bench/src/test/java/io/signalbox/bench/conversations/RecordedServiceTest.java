@@ -8,6 +8,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -37,6 +38,27 @@ class RecordedServiceTest {
   void readsMayRepeatAndOvertake() throws Exception {
     assertThat(faults(List.of(FIRST, SECOND, READ), READ, FIRST, READ, SECOND)).isEmpty();
     assertThat(service.effects()).isEqualTo(2);
+  }
+
+  @Test
+  void aWriteThatGotAnotherAnswerIsStoppedAndIsNoFaultUnderRules() {
+    var wrong =
+        new Call(
+            "id",
+            "pay",
+            Json.object(),
+            "{}",
+            Call.WRONG,
+            Optional.of(Json.object().put("owner", "ann")));
+    var own = new RecordedService(Set.of(), Duration.ZERO);
+    own.expect(List.of(wrong));
+    assertThat(own.findFacts("pay", Json.object())).contains("ann");
+    assertThat(own.faults(true)).hasSize(1);
+
+    own.noteResult(wrong, "Denied.");
+    assertThat(own.faults(true)).isEmpty();
+    assertThat(own.faults(false)).hasSize(1);
+    assertThat(own.writes().getFirst().stoppedWith()).contains("Denied.");
   }
 
   @Test
