@@ -23,6 +23,7 @@ export async function setUpEmptyGateway(env) {
     await addRoute(page, env)
     await approveImportedTool(page, env)
     await checkNavigation(env, key)
+    await undoAndRetakeSafeDefaults(page, env)
     assert.deepEqual(page.errors, [])
   } catch (failure) {
     await picture(page, 'failure')
@@ -99,7 +100,7 @@ async function createTeamKey(page, env) {
   await picture(page, 'team')
   await submit(page, 'Save')
   await stepIsDone(page, 'Create a team')
-  assert.equal((await env.request('GET', '/v1/access-settings')).separation, 'teams')
+  assert.deepEqual(await env.request('GET', '/v1/access-settings'), { defaults: '0.7', memberDefault: false, separation: 'teams' })
 
   await press(page, 'New service key …')
   await page.getByLabel('Application').fill('desk')
@@ -233,9 +234,21 @@ async function chooseRetention(page, env) {
   assert.equal((await env.request('GET', '/v1/audit/retention')).modelCalls, 'P90D')
 }
 
+async function undoAndRetakeSafeDefaults(page, env) {
+  await page.goto(`${env.url}/settings`)
+  await press(page, 'Turn the safe defaults off …')
+  await submit(page, 'Turn off')
+  await env.request('POST', '/v1/keys', { principal: 'user:dave' })
+  await press(page, 'Turn the safe defaults on …')
+  await page.getByRole('dialog').getByText(/of user:dave$/).waitFor()
+  await picture(page, 'defaults')
+  await submit(page, 'Turn on')
+  assert.equal((await env.request('GET', '/v1/access-settings')).defaults, '0.7')
+}
+
 /** Every entry and tab that a restricted user sees must open. */
 async function checkNavigation(env, teamKey) {
-  const member = (await env.request('POST', '/v1/keys', { principal: 'user:carol' })).secret
+  const member = (await env.request('POST', '/v1/keys', { principal: 'user:carol', roles: ['member'] })).secret
   for (const key of [teamKey, member]) {
     const page = await env.signedIn(key)
     await page.goto(env.url)

@@ -2,6 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { read } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
 import { DialogButton } from '../forms/dialogs'
+import { SafeDefaultsForm } from '../teams/SafeDefaultsForm'
 import { SeparationForm } from '../teams/SeparationForm'
 import { Notice } from '../ui/Notice'
 import { StatusBadge } from '../ui/StatusBadge'
@@ -42,6 +43,11 @@ export function UnsafeStates() {
             )}
             <p>{remedy.split('`').map((part, index) => (index % 2 ? <code key={index}>{part}</code> : part))}</p>
           </div>
+          {code === 'safe_defaults_off' && may('admin:role:write') && (
+            <DialogButton button="Turn the safe defaults on …" look="plain">
+              <SafeDefaultsForm />
+            </DialogButton>
+          )}
           {code === 'teams_not_separated' && may('admin:role:write') && (
             <DialogButton button="Turn separation on …" look="plain">
               <SeparationForm />

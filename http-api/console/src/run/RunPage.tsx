@@ -172,6 +172,8 @@ function RunActions({ run, approval }: { run: Run; approval?: string }) {
   const cancel = ({ reason }: { reason: string }) => unwrap(gateway.POST('/v1/runs/{id}/cancel', { params: path, body: { reason: reason.trim() || undefined } }))
   const retryFrom = useQuery({ ...diagnosis(run.id), enabled: canRetry(run) }).data?.retryFrom
   const retry = useMutation({ mutationFn: (task: string | undefined) => unwrap(gateway.POST('/v1/runs/{id}/retry', { params: path, body: task ? { task } : {} })), onSettled })
+  const needsCheck = canRetry(run) && retry.error instanceof ApiError && retry.error.problem.code === 'resend_unconfirmed'
+  const resend = () => unwrap(gateway.POST('/v1/runs/{id}/retry', { params: path, body: { task: retry.variables, resendUnknown: true } }))
   const error = suspend.error ?? retry.error
   const ended = ENDED.includes(run.status)
   const isCompensated = !!run.compensation?.cause
@@ -190,6 +192,11 @@ function RunActions({ run, approval }: { run: Run; approval?: string }) {
       )}
       {canRetry(run) && <Button look="main" isDisabled={retry.isPending} onPress={() => retry.mutate(undefined)}>Retry failed step</Button>}
       {canRetry(run) && retryFrom && <Button isDisabled={retry.isPending} onPress={() => retry.mutate(retryFrom)}>Retry from “{isGenerated(run) ? taskAt(retryFrom) : retryFrom.split('/').at(-1)}”</Button>}
+      {needsCheck && (
+        <ActionDialog button="Send it again …" title="Send the write again?" act="Send again" stop send={resend} done={retry.reset}>
+          <p>Continue only if you have checked in the other system that the write had no effect. Otherwise it happens twice.</p>
+        </ActionDialog>
+      )}
       {consent && <ButtonLink look="main" href={`/connections?connect=${consent.server}`}>Connect {consent.server}</ButtonLink>}
       {approval && <ButtonLink look="main" href={`/approvals/${approval}`}>Review request</ButtonLink>}
     </>

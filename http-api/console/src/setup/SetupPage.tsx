@@ -10,8 +10,8 @@ import { ClientSnippets } from '../keys/ClientSnippets'
 import { NewKey, type IssuedKey } from '../keys/NewKey'
 import { ConnectionResult, useConnectionTest } from '../models/ConnectionTest'
 import { ProviderForm } from '../models/ProviderForm'
-import { separateTeams } from '../teams/separation'
-import { SeparationForm } from '../teams/SeparationForm'
+import { SafeDefaultsForm } from '../teams/SafeDefaultsForm'
+import { turnOnSafeDefaults } from '../teams/separation'
 import { ServiceKeyForm } from '../teams/ServiceKeyForm'
 import { TeamForm } from '../teams/TeamForm'
 import { Button, ButtonLink } from '../ui/Button'
@@ -46,8 +46,10 @@ export default function SetupPage() {
   const [newTeam, setNewTeam] = useState<Team>()
   const team = newTeam ?? inventory.teams[0]
   const isSeparated = useViewer().separation === 'teams'
+  const settings = useQuery(read('/v1/access-settings')).data
+  const lacksStep = !!settings && !settings.defaults
   // Existing keys may lose access, so their gateway gets the dialog that lists them first.
-  const separatesAtOnce = !isSeparated && !progress.team && !progress.key
+  const takesStepAtOnce = lacksStep && !isSeparated && !progress.team && !progress.key
   const connected = (saved: Schemas['Provider']) => {
     setProvider(saved)
     test.mutate({ name: saved.name! })
@@ -75,12 +77,12 @@ export default function SetupPage() {
         </SetupStep>
         <SetupStep {...state('team')} title="Create a team"
           actions={<>
-            {progress.team && !isSeparated && <DialogButton button="Turn separation on …" look="main"><SeparationForm /></DialogButton>}
-            <TeamForm look={look('team')} offersSeparation={!progress.team && !isSeparated && !separatesAtOnce} done={setNewTeam} afterSave={separatesAtOnce ? separateTeams : undefined} />
+            {lacksStep && !takesStepAtOnce && <DialogButton button="Turn the safe defaults on …" look={progress.team ? 'main' : 'plain'}><SafeDefaultsForm /></DialogButton>}
+            <TeamForm look={look('team')} offersSeparation={!progress.team && !isSeparated && !takesStepAtOnce} done={setNewTeam} afterSave={takesStepAtOnce ? turnOnSafeDefaults : undefined} />
           </>}
           text={progress.team
             ? <>The gateway has <Link to="/teams">{countOf(inventory.teams.length, 'team')}</Link>. {isSeparated ? 'Each sees only its own content.' : 'Teams can still read each other’s content.'}</>
-            : `A team gives people and applications models and a budget.${separatesAtOnce ? ' The first team also turns separation on, so that each team sees only its own content.' : ''}`}>
+            : `A team gives people and applications models and a budget.${takesStepAtOnce ? ' The first team also turns the safe defaults on: each team sees only its own content, and a key needs a team or a role.' : ''}`}>
           <SaveWarnings saved={newTeam} />
         </SetupStep>
         <SetupStep {...state('key')} title="Create a key"

@@ -6,3 +6,10 @@ export const separateTeams = () => unwrap(gateway.PUT('/v1/access-settings', { b
 
 /** Returns the keys that separation would take access from, and what that list can miss. It changes nothing. */
 export const previewSeparation = () => unwrap<Schemas['AccessSettings']>(gateway.PUT('/v1/access-settings', { params: { query: { dryRun: true } }, body }))
+
+const safe = { defaults: '0.7' as const }
+
+export const turnOnSafeDefaults = () => unwrap(gateway.PUT('/v1/access-settings', { body: safe }))
+
+/** Returns the keys and definitions that the safe defaults would stop. It changes nothing. */
+export const previewSafeDefaults = () => unwrap<Schemas['AccessSettings']>(gateway.PUT('/v1/access-settings', { params: { query: { dryRun: true } }, body: safe }))

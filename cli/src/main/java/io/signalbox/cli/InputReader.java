@@ -1,8 +1,11 @@
 package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -66,5 +69,25 @@ public final class InputReader {
       return CliJson.parse(readFile(argument.substring(1)), argument.substring(1));
     }
     return CliJson.parse(argument, "The input");
+  }
+
+  /**
+   * Returns whether the user answers yes. The question goes to standard error, so that standard
+   * output can be JSON.
+   */
+  static boolean confirm(String question) {
+    TerminalWriter.standardError().prompt(question + " [y/N] ");
+    String answer;
+    try {
+      answer =
+          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+    } catch (IOException unreadable) {
+      answer = null;
+    }
+    boolean isYes = answer != null && answer.strip().matches("(?i)y|yes");
+    if (!isYes) {
+      TerminalWriter.standardError().println("");
+    }
+    return isYes;
   }
 }

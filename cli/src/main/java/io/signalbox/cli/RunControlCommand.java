@@ -41,13 +41,19 @@ abstract class RunControlCommand extends ServerCommand {
         description = "First migrate the run to this version of its workflow.")
     private Optional<String> version = Optional.empty();
 
+    @Option(
+        names = "--resend-unknown",
+        description = "Send writes again whose outcome is unknown, after you have checked them.")
+    private boolean resendUnknown;
+
     @Override
     JsonNode send(GatewayClient client, String path) throws CliException {
       // A run that cannot be retried must not be migrated by this command.
       if (version.isPresent() && client.get(path).path("status").asText().equals("faulted")) {
         client.post(path + "/migrate", bodyWith("workflowVersion", version));
       }
-      return client.post(path + "/retry", bodyWith("task", task));
+      ObjectNode body = bodyWith("task", task);
+      return client.post(path + "/retry", resendUnknown ? body.put("resendUnknown", true) : body);
     }
   }
 

@@ -1,10 +1,6 @@
 package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -56,21 +52,11 @@ final class UpgradeCommand extends ServerCommand {
       return showLine(after, JsonText.fill(after, template));
     }
 
-    /** The question goes to standard error, so that standard output can be JSON. */
     private static void confirm(JsonNode upgrade) throws CliException {
-      TerminalWriter.standardError()
-          .prompt(
-              "Raise the format level from %d to %d? After that, a rollback needs a backup. [y/N] "
-                  .formatted(upgrade.path("level").asInt(), upgrade.path("newestLevel").asInt()));
-      String answer;
-      try {
-        answer =
-            new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-      } catch (IOException unreadable) {
-        answer = null;
-      }
-      if (answer == null || !answer.strip().matches("(?i)y|yes")) {
-        TerminalWriter.standardError().println("");
+      String question =
+          "Raise the format level from %d to %d? After that, a rollback needs a backup."
+              .formatted(upgrade.path("level").asInt(), upgrade.path("newestLevel").asInt());
+      if (!InputReader.confirm(question)) {
         throw CliException.local("The upgrade was not finalized.", "Answer yes, or pass --yes.");
       }
     }

@@ -46,6 +46,7 @@ record FinalizeScenario(Client client, TestDatabase database, Path data) {
     String researcher = "{model: scripted/x, script: [{reply: done}], limits: {modelCalls: %d}}";
     client.put("/v1/agents/researcher", researcher.formatted(100)).expect(201);
     client.put("/v1/agents/researcher", researcher.formatted(101)).problem(409);
+    client.put("/v1/access-settings", "{defaults: '0.7'}").problem(409);
 
     assertThat(finalizeWithAnswer(cli, "y\n").expect(0)).contains("is at format level 12");
     assertThat(storedLevel()).isEqualTo(12);

@@ -473,6 +473,36 @@ class ListenJourney {
   }
 
   @Test
+  void withTheSafeDefaultsAnEventOutlastsAWeekendForALoopAndForAChild() throws Exception {
+    client.deploy(
+        "later-child", "do: [{hear: {listen: {to: {one: {with: {type: later, subject: s}}}}}}]");
+    client.put("/v1/access-settings", "{defaults: '0.7'}").expect(200);
+    try {
+      client.deploy(
+          "later",
+          """
+          do:
+            - gate: {listen: {to: {one: {with: {type: later.go}}}}}
+            - child: {run: {workflow: {namespace: journey, name: later-child, version: 1.0.0}}}
+            - loop: {for: {in: '${ [1, 2] }'}, do: [{hear: {listen: {to: {one: {with: {type: later.item}}}}}}]}
+          """);
+    } finally {
+      client.put("/v1/access-settings", "{defaults: '0.6'}").expect(200);
+    }
+    startFor("later", "later-run", "later");
+    var forChild = ExternalEventPublisher.event("later-1", "later", "{}").put("subject", "s");
+    publisher.send(forChild).expect(202);
+    publisher.publish("later-2", "later.item", "{}");
+    publisher.publish("later-3", "stray", "{}");
+    age("later", 5);
+
+    assertThat(number("select count(*) from inbox where id in ('later-1', 'later-2')"))
+        .isEqualTo(2);
+    assertThat(number("select count(*) from inbox where id = 'later-3'")).isZero();
+    client.post("/v1/runs/later-run/cancel", "{}").expect(202);
+  }
+
+  @Test
   void aKeptEventDoesNotExtendTheDeduplicationWindow() throws Exception {
     startGated("reused", loop(3));
     awaitRow("run_view where id = 'reused'");

@@ -755,10 +755,11 @@ paths:
       description: >-
         Continues a faulted run from the task that failed, or from an enclosing or earlier `task`. A completed write is not sent
         again. Its result is reused, or an approval is requested if its arguments have changed. Returns 409 for a job, and for a
-        completed `task` that has written or that a write has followed.
+        completed `task` that has written or that a write has followed. With the safe defaults, a write whose outcome is unknown
+        needs `resendUnknown`.
       tags: [runs]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
-      requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {task: {type: string, format: json-pointer}}}}}}
+      requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {task: {type: string, format: json-pointer}, resendUnknown: {type: boolean, description: Confirms that the writes whose outcome is unknown had no effect.}}}}}}
       responses: {"202": {$ref: "#/components/responses/Steered"}, default: {$ref: "#/components/responses/Problem"}}
   /v1/runs/{id}/resolve:
     parameters: [{$ref: "#/components/parameters/RunId"}]
@@ -2097,6 +2098,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putTaintRule
+      parameters: [{$ref: "#/components/parameters/AllowMissing"}]
       summary: Create or update a taint rule
       description: >-
         Sets the action for calls that are influenced by untrusted content and for calls that violate the rule of two. Among all
@@ -2130,6 +2132,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putGuardrail
+      parameters: [{$ref: "#/components/parameters/AllowMissing"}]
       summary: Create or update a guardrail
       description: Defines the detectors that inspect messages, arguments, results and replies, and the action for each finding.
       tags: [guardrails]
@@ -3752,7 +3755,8 @@ paths:
       summary: Adopt a schedule
       description: >-
         Makes the caller the person behind the schedule's further runs, and ends its pause. If a start time has passed, one run
-        starts at once. The caller must lead the workflow's team or be an administrator.
+        starts at once. With the safe defaults, the caller also takes the place of the workflow's authors, so that its paused runs
+        continue, and the workflow needs no schedule. The caller must lead the workflow's team or be an administrator.
       tags: [people]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       responses:
@@ -3939,7 +3943,7 @@ paths:
     put:
       operationId: putAccessSettings
       summary: Change the access settings
-      description: Switches the default role `member` or the separation of teams on or off. An absent field keeps its value. Requires `admin:role:write`, and takes effect on every node within 2 s.
+      description: Switches the safe defaults, the default role `member` or the separation of teams on or off. An absent field keeps its value. Requires `admin:role:write`, and takes effect on every node within 2 s.
       tags: [governance]
       parameters: [{name: dryRun, in: query, description: "Changes nothing, and lists the keys whose calls and changes of the last 30 days would have been refused.", schema: {type: boolean}}]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AccessSettings"}}}}
@@ -3962,6 +3966,7 @@ paths:
     get: {operationId: getPolicy, summary: Get a policy, description: Returns the current version of the policy., tags: [governance], responses: {"200": {description: The policy., content: {application/json: {schema: {$ref: "#/components/schemas/StoredPolicy"}}}}, default: {$ref: "#/components/responses/Problem"}}}
     put:
       operationId: putPolicy
+      parameters: [{$ref: "#/components/parameters/AllowMissing"}]
       summary: Create or update a policy
       description: Each change creates a new version and takes effect on every node within 2 s.
       tags: [governance]
@@ -4927,6 +4932,7 @@ components:
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 50}}
     Cursor: {name: cursor, in: query, description: The `nextCursor` value from the previous page., schema: {type: string}}
     ConfirmInUse: {name: confirm, in: query, description: "Deletes the resource even if it is in use. Otherwise such a deletion is refused with 409 and `usedBy`.", schema: {type: boolean}}
+    AllowMissing: {name: allowMissing, in: query, description: "With the safe defaults, accepts a rule for tools or agents that do not exist yet.", schema: {type: boolean}}
     IfUnused: {name: ifUnused, in: query, description: "Applies if another resource uses this one. `true` refuses the deletion with 409 and `usedBy`. `false` deletes it and returns 200 with `usedBy`. Without this parameter, it is deleted and the header `Signalbox-Used-By` of the 204 response names the users.", schema: {type: boolean}}
     Namespace: {name: namespace, in: path, required: true, schema: {type: string}}
     Name: {name: name, in: path, required: true, schema: {$ref: "#/components/schemas/Name"}}
@@ -5610,6 +5616,12 @@ components:
           readOnly: true
           description: After a dry run, the keys that would lose access.
           items: {type: object, required: [id, principal, reason], properties: {id: {type: string}, principal: {type: string}, name: {type: string}, reason: {type: string}}}
+        definitions:
+          type: array
+          readOnly: true
+          description: After a dry run of the safe defaults, the definitions that would be refused or paused.
+          items: {type: object, required: [kind, name, reason], properties: {kind: {type: string}, name: {type: string}, reason: {type: string}}}
+        defaults: {enum: ["0.7", "0.6"], description: "`0.7` turns on the safe defaults, which also separate teams and end the member default. `0.6` undoes that. A response has the field only while they are on."}
         notice: {type: string, readOnly: true, description: "After a dry run, what the list can miss."}
         separation: {enum: ["off", teams], description: "With `teams`, the owner of a thing limits who sees and changes it. It is `off` until it is changed."}
         memberDefault: {type: boolean, description: Whether keys without an exclusive role have the built-in role `member`. It is true until it is changed.}
@@ -6056,6 +6068,7 @@ components:
         key: {type: string}
         awaited: {type: boolean}
         depth: {type: integer, minimum: 1}
+        safeguards: {type: object, description: "With the safe defaults, what the run takes over from its ancestors."}
         sessionCall: {type: object, description: "The tool call of an agent that waits for this run. Its `session` shows the calls that this run holds."}
     RunLine:
       type: object
@@ -6549,7 +6562,7 @@ components:
       type: object
       required: [code, detail, remedy, subjects, omitted]
       properties:
-        code: {type: string, description: "`teams_not_separated`, `schedule_of_offboarded_person`, `credential_unpermitted`, `database_unencrypted`, `sample_secret` or `java_vulnerable`. Later releases may add others."}
+        code: {type: string, description: "`safe_defaults_off`, `teams_not_separated`, `schedule_of_offboarded_person`, `credential_unpermitted`, `database_unencrypted`, `sample_secret` or `java_vulnerable`. Later releases may add others."}
         detail: {type: string}
         remedy: {type: string, description: The step that ends the state. Commands stand between backticks.}
         subjects: {type: array, maxItems: 200, items: {type: string}, description: The definitions or settings that are in this state.}

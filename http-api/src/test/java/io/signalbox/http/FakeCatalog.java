@@ -178,6 +178,16 @@ final class FakeCatalog implements Catalog {
   }
 
   @Override
+  public CompletionStage<List<StoppedDefinition>> previewSafeDefaults(String tenant) {
+    return answer(List::of);
+  }
+
+  @Override
+  public CompletionStage<?> reload(String tenant) {
+    return answer(() -> tenant);
+  }
+
+  @Override
   public CompletionStage<TenantRoles> roles(String tenant) {
     return answer(() -> TenantRoles.BUILT_IN);
   }
@@ -261,6 +271,11 @@ final class FakeCatalog implements Catalog {
     @Override
     public CompletionStage<List<String>> findCredentials(String tenant, WorkflowRef workflow) {
       return answer(List::of);
+    }
+
+    @Override
+    public CompletionStage<Boolean> adopt(Principal by, String namespace, String name) {
+      return answer(() -> false);
     }
 
     @Override

@@ -94,6 +94,11 @@ record FakeViews(FakeBackendState world) implements Views {
   }
 
   @Override
+  public CompletionStage<Optional<String>> findUnknownWrite(RunId run) {
+    return completedStage(Optional.empty());
+  }
+
+  @Override
   public CompletionStage<JsonNode> trace(RunId run) {
     return completedStage(Json.object().put("name", "run"));
   }

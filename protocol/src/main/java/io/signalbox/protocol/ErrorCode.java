@@ -161,6 +161,10 @@ public enum ErrorCode {
       Category.RUNS,
       "The run's current status does not allow this action.",
       "Read the run's status and choose an action that it allows."),
+  RESEND_UNCONFIRMED(
+      Category.RUNS,
+      "The retry would repeat a write whose outcome is unknown.",
+      "Check the other system. If the write had no effect, retry with resendUnknown."),
   RUN_CANCELLED(
       Category.RUNS,
       "The run was cancelled before it completed.",

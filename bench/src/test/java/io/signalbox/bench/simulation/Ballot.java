@@ -10,6 +10,7 @@ import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -116,6 +117,10 @@ final class Ballot {
   private Optional<Voter> claimant = Optional.empty();
   private Instant claimedUntil = Instant.EPOCH;
   private boolean isEscalated;
+
+  /** The people whom the safe defaults bar, because they have edited for an earlier request. */
+  final Set<Voter> editors = EnumSet.noneOf(Voter.class);
+
   List<String> rules;
   RefundRules statedUnder;
   Terms terms;
@@ -226,14 +231,16 @@ final class Ballot {
   private Optional<String> findExclusion(Voter by, Terms current, Instant now) {
     return when(!isOpen, "closed")
         .or(() -> when(terms.isTimed() && hasLasted(EXPIRY, now), "expired"))
+        .or(() -> when(editors.contains(by), "own-edit"))
         .or(() -> when(isBarred(by, current), "own-request"))
         .or(() -> when(by == Voter.KEY_OF_LEAD && current.quorum() > 1, "key-in-quorum"))
         .or(() -> when(findVoice(by, current).isEmpty(), "not-asked"))
         .or(() -> when(isClaimed(now) && claimant.orElseThrow() != by, "claimed"));
   }
 
-  private static boolean isBarred(Voter voter, Terms current) {
-    return voter == Voter.REQUESTER
+  private boolean isBarred(Voter voter, Terms current) {
+    return editors.contains(voter)
+        || voter == Voter.REQUESTER
         || voter == Voter.CAUSING_PERSON
         || voter == Voter.KEY_OF_REQUESTER
         || (voter == Voter.OWNER && current.excludesOwner());

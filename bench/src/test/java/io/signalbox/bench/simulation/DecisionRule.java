@@ -47,6 +47,7 @@ final class DecisionRule {
   private final Set<String> everAsked = new HashSet<>();
   private final Set<String> interrupted = new HashSet<>();
   private final Set<String> running = new HashSet<>();
+  private final EditorRule editors;
   private RefundRules rules;
   private Optional<Write> undone = Optional.empty();
   private Optional<TaskAttempt> compensated = Optional.empty();
@@ -55,7 +56,9 @@ final class DecisionRule {
   private int fee;
   private boolean isFeeApproved;
 
-  DecisionRule(RefundWorkflow workflow, RefundRules rules, EventQueue queue) {
+  DecisionRule(
+      RefundWorkflow workflow, RefundRules rules, EventQueue queue, boolean hasSafeDefaults) {
+    this.editors = new EditorRule(hasSafeDefaults);
     this.workflow = workflow;
     this.rules = rules;
     this.verdict = new DecisionVerdict(queue);
@@ -342,6 +345,7 @@ final class DecisionRule {
     ballots.remove(request.approvalId());
     ballots.put(request.approvalId(), ballot);
     votes().checkNew(ballot);
+    editors.bar(ballot, attempt);
     if (isRenewal(ballot)
         && !(ballot.terms.approvers().equals(workflow.terms().approvers())
             && ballot.terms.quorum() == workflow.terms().quorum())) {
@@ -418,6 +422,7 @@ final class DecisionRule {
       attempt.amount = vote.arguments().orElseThrow().path("amount").asInt();
       attempt.approvals.clear();
       attempt.usedGrant = false;
+      editors.onEdit(ballot, attempt, event.vote());
       if (isOfCall) {
         refund.edit = Optional.of(new Edit(attempt.computed, attempt.amount));
         refund.needsPerson = true;
@@ -441,6 +446,7 @@ final class DecisionRule {
     if (ballot.rules.contains(VoteRule.REPEAT)) {
       attempt.approvals.clear(); // The task begins again.
       attempt.approvedAddress = Optional.empty();
+      attempt.editor = Optional.empty();
     }
     ballot.rules.forEach(it -> attempt.approvals.put(it, ballot));
     attempt.mayRepeat |=

@@ -172,7 +172,7 @@ record DecisionTheme() implements Theme {
       this.workflow = start.workflow();
       this.rules = start.rules();
       this.statuses = new ArrayDeque<>(start.statuses());
-      this.rule = new DecisionRule(workflow, rules, cluster.queue);
+      this.rule = new DecisionRule(workflow, rules, cluster.queue, cluster.catalog.hasSafeDefaults);
       cluster.observers.add(rule::read);
       cluster.serve(workflow.isHttp() ? SimulatedExecutor.HTTP : RefundRules.TOOL, this::refund);
       cluster.provider.script(RefundWorkflow.NAME, this::reply);

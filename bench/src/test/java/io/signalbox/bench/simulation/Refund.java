@@ -147,6 +147,7 @@ final class Refund {
     int amount;
     Optional<Integer> approvedAddress = Optional.empty();
     Optional<TaskAttempt> agentTask = Optional.empty();
+    Optional<Voter> editor = Optional.empty();
     boolean usedGrant;
     boolean mayRepeat;
     boolean keepsEarlier;

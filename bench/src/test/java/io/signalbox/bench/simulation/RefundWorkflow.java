@@ -290,7 +290,10 @@ record RefundWorkflow(
             .put("arguments", "${ .data | .amount += %d }".formatted(feeOf(version)));
       }
       case HTTP ->
-          with.put("method", "post").put("endpoint", RefundRules.url(0)).put("body", arguments);
+          // With the safe defaults, the tool reserves the writes to its own origin.
+          with.put("method", "post")
+              .put("endpoint", "http://127.0.0.1:2/refunds")
+              .put("body", arguments);
       case AGENT -> with.put("agent", NAME).put("message", "Refund it.").put("data", arguments);
     }
     if (traits.contains(Trait.TIMEOUT)) {

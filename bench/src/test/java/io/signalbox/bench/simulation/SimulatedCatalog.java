@@ -18,6 +18,8 @@ import io.signalbox.http.rest.support.BudgetJson;
 import io.signalbox.http.rest.support.BudgetScopeValidator;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.AccessSettings;
+import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Team;
@@ -86,6 +88,11 @@ final class SimulatedCatalog {
   private Optional<TenantRules> rules = Optional.empty();
   private TaintPolicy taint = TaintPolicy.DEFAULTS;
   private long version;
+  final boolean hasSafeDefaults;
+
+  SimulatedCatalog(boolean hasSafeDefaults) {
+    this.hasSafeDefaults = hasSafeDefaults;
+  }
 
   void put(Definition definition) {
     if (definition.kind().equals("provider")) {
@@ -104,7 +111,11 @@ final class SimulatedCatalog {
         owners.put(new ResourceId(ResourceId.AGENT, it.name()), Ownership.ADMINISTRATORS);
       }
       case WorkflowDefinition it -> {
-        workflows.add(it);
+        var author =
+            new WorkflowAuthor(
+                Caller.named(SimulatedGateway.ADMINISTRATOR), Optional.empty(), false, true);
+        boolean isSafe = hasSafeDefaults && !definition.kind().equals("crew");
+        workflows.add(isSafe ? it.deployedBy(Optional.of(author)) : it);
         owners.put(
             ResourceId.workflow(it.ref().namespace(), it.ref().name()), Ownership.ADMINISTRATORS);
       }
@@ -131,7 +142,7 @@ final class SimulatedCatalog {
   /** Stores a workflow as this person's, so that it belongs to their team. */
   void deploy(Definition definition, Principal author) {
     var workflow = (WorkflowDefinition) PARSED.computeIfAbsent(definition, SimulatedCatalog::parse);
-    workflows.add(workflow.deployedBy(Optional.of(WorkflowAuthor.of(author))));
+    workflows.add(workflow.deployedBy(Optional.of(WorkflowAuthor.of(author, hasSafeDefaults))));
     owners.put(
         ResourceId.workflow(workflow.ref().namespace(), workflow.ref().name()),
         Ownership.ofNew(author));
@@ -250,6 +261,10 @@ final class SimulatedCatalog {
       Teams current = new Teams(teams, true);
       var definitionOwners = new DefinitionOwners(owners, current);
       var roles = new TenantRoles(Map.of(), Set.of(), Set.of(), true, current);
+      if (hasSafeDefaults) {
+        var safe = new AccessSettings(true, true, Optional.of(AccessSettings.SAFE_DEFAULTS));
+        roles = roles.under(safe, definitionOwners::grantsOf);
+      }
       rules =
           Optional.of(
               new TenantRules(

@@ -72,7 +72,7 @@ public final class SimulatedCluster {
   public final SimulatedProvider provider;
   public final SimulatedActions actions = new SimulatedActions(this);
   public final SimulatedEventRouter events = new SimulatedEventRouter(this);
-  final SimulatedCatalog catalog = new SimulatedCatalog();
+  final SimulatedCatalog catalog;
   final List<ModelCallRecord> callLog = new ArrayList<>();
 
   final List<SimulatedExecutor.ServedCall> served = new ArrayList<>();
@@ -92,8 +92,9 @@ public final class SimulatedCluster {
   private long numbers;
 
   @SuppressWarnings("NullAway") // Memory and replays are not simulated.
-  SimulatedCluster(EventQueue queue, OutsideWorld world) {
+  SimulatedCluster(EventQueue queue, OutsideWorld world, boolean hasSafeDefaults) {
     this.queue = queue;
+    this.catalog = new SimulatedCatalog(hasSafeDefaults);
     this.kills = new int[1 + queue.nextInt(3)];
     this.provider = new SimulatedProvider(world);
     world.resources().definitions().forEach(catalog::put);

@@ -20,8 +20,11 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** One history and the faults under which it is played. Playing it again gives the same result. */
-record Simulation(History history, Set<SimulatedFault> faults) {
+/**
+ * One history, and the faults and defaults under which it is played. Playing it again gives the
+ * same result.
+ */
+record Simulation(History history, Set<SimulatedFault> faults, boolean hasSafeDefaults) {
   /** How long the gateway may take to finish its work once the faults have stopped. */
   private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(5);
 
@@ -52,18 +55,25 @@ record Simulation(History history, Set<SimulatedFault> faults) {
       Map<Object, Long> counts,
       List<String> story) {}
 
+  /** Creates a simulation without the safe defaults. */
+  Simulation(History history, Set<SimulatedFault> faults) {
+    this(history, faults, false);
+  }
+
   /**
-   * Returns the simulation of a seed. {@code -Dsimulation.theme=CLASS} gives every seed that theme.
+   * Returns the simulation of a seed. Half of the seeds have the safe defaults. {@code
+   * -Dsimulation.theme=CLASS} gives every seed that theme.
    */
   static Simulation of(long seed) {
     Simulation plain = plain(seed);
     var random = new SplittableRandom(seed).split();
     int share = random.nextInt(Theme.ALL.size() + PLAIN_SHARES);
+    boolean isSafe = new SplittableRandom(seed).split().split().nextBoolean();
     return Optional.ofNullable(System.getProperty("simulation.theme"))
         .map(Simulation::findTheme)
         .or(() -> Theme.ALL.stream().skip(share).findFirst())
-        .map(it -> new Simulation(it.vary(plain.history, random), plain.faults))
-        .orElse(plain);
+        .map(it -> new Simulation(it.vary(plain.history, random), plain.faults, isSafe))
+        .orElse(new Simulation(plain.history, plain.faults, isSafe));
   }
 
   private static Theme findTheme(String name) {
@@ -114,7 +124,9 @@ record Simulation(History history, Set<SimulatedFault> faults) {
         faults.contains(SimulatedFault.REQUEST_DELAYED)
             ? SimulatedExecutor.MAX_TRANSIT.plusMillis(10)
             : Duration.ofMillis(10);
-    var cluster = new SimulatedCluster(queue, world);
+    var cluster = new SimulatedCluster(queue, world, hasSafeDefaults);
+    queue.count(
+        hasSafeDefaults ? "history with the safe defaults" : "history without the safe defaults");
     if (history.seed() % TAINT_ONE_IN != 0) {
       cluster.catalog.ignoreTaint();
     }
@@ -167,8 +179,10 @@ record Simulation(History history, Set<SimulatedFault> faults) {
       Set<SimulatedFault> kept = best.withFewerFaults(fails).faults;
       best =
           new Simulation(
-              HistoryShrinker.shrink(best.history, it -> fails.test(new Simulation(it, kept))),
-              kept);
+              HistoryShrinker.shrink(
+                  best.history, it -> fails.test(new Simulation(it, kept, hasSafeDefaults))),
+              kept,
+              hasSafeDefaults);
     }
     return best;
   }
@@ -178,7 +192,7 @@ record Simulation(History history, Set<SimulatedFault> faults) {
     for (SimulatedFault fault : faults) {
       Set<SimulatedFault> fewer = EnumSet.copyOf(best.faults);
       fewer.remove(fault);
-      var candidate = new Simulation(history, fewer);
+      var candidate = new Simulation(history, fewer, hasSafeDefaults);
       best = fails.test(candidate) ? candidate : best;
     }
     return best;

@@ -40,8 +40,11 @@ final class SimulationStory {
     Simulation.Result result = simulation.play(true);
     List<String> lines = new ArrayList<>();
     lines.add(
-        "Repeat it with -Dsimulation.seed=%d. It needs the faults %s."
-            .formatted(simulation.history().seed(), simulation.faults()));
+        "Repeat it with -Dsimulation.seed=%d. It needs the faults %s, and the safe defaults are %s."
+            .formatted(
+                simulation.history().seed(),
+                simulation.faults(),
+                simulation.hasSafeDefaults() ? "on" : "off"));
     result
         .evidence()
         .ifPresentOrElse(

@@ -34,9 +34,9 @@ public final class SchedulesCommand extends ServerCommand {
 
   @CommandLine.Command(
       name = "adopt",
-      description = "Let a schedule run for you, and end its pause.")
+      description = "Let a schedule or a paused workflow run for you, and end its pause.")
   static final class AdoptScheduleCommand extends ServerCommand {
-    @Parameters(paramLabel = "[NAMESPACE/]NAME", description = "The scheduled workflow.")
+    @Parameters(paramLabel = "[NAMESPACE/]NAME", description = "The workflow.")
     private String workflow = "";
 
     @Override

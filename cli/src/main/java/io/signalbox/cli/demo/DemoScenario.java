@@ -195,9 +195,12 @@ record DemoScenario(DemoConsole console, DemoServer server, DemoSandbox sandbox)
     };
   }
 
-  /** Deploys the definitions. Without a model, the agent follows its script. */
+  /**
+   * Deploys the definitions with the safe defaults. Without a model, the agent follows a script.
+   */
   static void deploy(GatewayClient client, Optional<String> model, Optional<String> team)
       throws CliException {
+    client.put("/v1/access-settings", CliJson.object().put("defaults", "0.7"));
     JsonNode tool = readJson("internal.repository-info.json");
     client.put("/v1/tools/" + tool.path("name").asText(), tool);
     ObjectNode agent = (ObjectNode) readJson("reviewer.json");

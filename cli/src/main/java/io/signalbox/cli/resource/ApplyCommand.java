@@ -92,6 +92,7 @@ public final class ApplyCommand extends ResourceFilesCommand {
     if (outcome.failure().isPresent()) {
       throw outcome.failure().get().inFile(outcome.notDone().getFirst().id().toString());
     }
+    McpConnectionStatus.requireMatchingOverrides(client, connections);
     return 0;
   }
 

@@ -6,6 +6,7 @@ import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.CliPathEncoder;
 import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.JsonText;
 import io.signalbox.cli.PollDelay;
 import io.signalbox.cli.TerminalWriter;
 import java.time.Duration;
@@ -17,8 +18,9 @@ import java.util.List;
  * @param health {@code up}, {@code down}, {@code unknown} before the first attempt has ended, or
  *     {@code unreadable} if the gateway did not return the status
  * @param trouble the reason for {@code down} or {@code unreadable}
+ * @param warnings the overrides that do not fit the tools which the server has listed
  */
-record McpConnectionStatus(String name, String health, String trouble) {
+record McpConnectionStatus(String name, String health, String trouble, JsonNode warnings) {
   private static final Duration MAX_WAIT = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -32,9 +34,12 @@ record McpConnectionStatus(String name, String health, String trouble) {
     try {
       JsonNode server = client.get("/v1/mcp-servers/" + CliPathEncoder.encode(name));
       return new McpConnectionStatus(
-          name, server.path("health").asText(), server.path("trouble").asText());
+          name,
+          server.path("health").asText(),
+          server.path("trouble").asText(),
+          server.path("warnings"));
     } catch (CliException e) {
-      return new McpConnectionStatus(name, "unreadable", e.summary());
+      return new McpConnectionStatus(name, "unreadable", e.summary(), CliJson.object());
     }
   }
 
@@ -50,6 +55,23 @@ record McpConnectionStatus(String name, String health, String trouble) {
     return statuses;
   }
 
+  /**
+   * With the safe defaults, fails if a server has an override for a tool that it does not offer.
+   */
+  static void requireMatchingOverrides(GatewayClient client, List<McpConnectionStatus> servers)
+      throws CliException {
+    for (McpConnectionStatus server : servers) {
+      if (server.warnings.findValuesAsText("pointer").stream()
+              .anyMatch(it -> it.matches("/tools/[^/]+"))
+          && client.getOrEmpty("/v1/access-settings").has("defaults")) {
+        throw CliException.local(
+            "The MCP server %s has settings for a tool that it does not offer. If they are safeguards, its other tools are withheld."
+                .formatted(server.name),
+            "Correct the names under tools, and apply the file again.");
+      }
+    }
+  }
+
   void print(TerminalWriter out) {
     String server = " mcp-server " + name;
     switch (health) {
@@ -62,10 +84,17 @@ record McpConnectionStatus(String name, String health, String trouble) {
               "; `signalbox list mcp-servers` shows the result later");
       default -> out.println(AnsiStyle.YELLOW.apply("no status"), " for", server, ": ", trouble);
     }
+    warnings.forEach(
+        it ->
+            out.println(
+                AnsiStyle.YELLOW.apply("warning"),
+                server,
+                JsonText.fill(it, ": {pointer} {message}")));
   }
 
   JsonNode toJson() {
     var json = CliJson.object().put("name", name).put("health", health);
+    warnings.forEach(it -> json.withArrayProperty("warnings").add(it));
     return health.equals("up") || health.equals("unknown") ? json : json.put("trouble", trouble);
   }
 }

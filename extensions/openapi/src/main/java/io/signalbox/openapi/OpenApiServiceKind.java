@@ -30,6 +30,7 @@ import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.openapi.OpenApiToolRule;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.support.json.Slip;
 import io.signalbox.protocol.tool.ActionDeclaration;
 import io.signalbox.protocol.tool.CredentialPlacement;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
@@ -89,7 +90,14 @@ public record OpenApiServiceKind(OpenApiDocumentImporter importer, SecretUseChec
     for (String field : List.of("document", "documentDigest")) {
       fields.any(field).ifPresent(it -> source.set(field, it));
     }
+    fields.ignore("document"); // Its examples may look like safeguards.
     return new Spec(parseService(name, fields), source);
+  }
+
+  @Override
+  public List<Slip> findSlips(
+      ResourceContext context, String name, Spec spec, JsonNode definition) {
+    return findDropped(context, name, definition);
   }
 
   @Override

@@ -1,23 +1,37 @@
 package io.signalbox.protocol.access;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.Optional;
 
 /**
  * A tenant's settings for access control, which the catalog stores as one resource.
  *
  * @param memberDefault whether keys without an exclusive role have the built-in role {@code member}
  * @param separated whether owners limit what callers see and change
+ * @param defaults the release whose safe defaults apply. They override the other two settings,
+ *     which apply again when the step is undone.
  */
 public record AccessSettings(
-    boolean memberDefault, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean separated) {
+    boolean memberDefault,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean separated,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> defaults) {
+  /** The value of {@code defaults} that turns on the safe defaults. */
+  public static final String SAFE_DEFAULTS = "0.7";
+
+  /** The value with which a request turns them off. */
+  public static final String RELEASED_DEFAULTS = "0.6";
+
+  /** The settings of a tenant that has never changed them. */
+  public static final AccessSettings INITIAL = new AccessSettings(true, false, Optional.empty());
+
   /** The resource kind under which the settings are stored. */
   public static final String KIND = "access-settings";
 
   /** The name of a tenant's only resource of that kind. */
   public static final String NAME = "tenant";
 
-  /** Returns the settings from which these roles were derived. */
-  public static AccessSettings of(TenantRoles roles) {
-    return new AccessSettings(roles.memberDefault(), roles.teams().separated());
+  /** Returns the settings as they take effect. */
+  public AccessSettings effective() {
+    return defaults.isPresent() ? new AccessSettings(false, true, defaults) : this;
   }
 }

@@ -29,8 +29,10 @@ public interface PersonDirectory {
   Offboarded offboard(
       String tenant, String id, String by, String reason, Optional<Boolean> pausesSchedules);
 
-  /** Lets the schedule {@code NAMESPACE/NAME} run for this principal, and ends its pause. */
-  void adoptSchedule(String tenant, String schedule, String by);
+  /**
+   * Lets the schedule {@code NAMESPACE/NAME} run for this principal, and returns whether it exists.
+   */
+  boolean adoptSchedule(String tenant, String schedule, String by);
 
   /** Accepts new credentials of a disabled person again. The earlier ones stay invalid. */
   Person enable(String tenant, String id, String by);

@@ -20,15 +20,17 @@ import java.util.stream.Stream;
  * @param roles the roles that are currently defined
  * @param exclusive the names of the roles that are exclusive or ever were, including deleted ones
  * @param restricted the principals that an exclusive role lists as members or ever listed
- * @param memberDefault whether principals without an exclusive role are members by default
+ * @param settings the access settings as they are stored
  * @param teams the teams, each of which gives its members a role
+ * @param safeDefaults present if the tenant has turned them on
  */
 public record TenantRoles(
     Map<String, Role> roles,
     Set<String> exclusive,
     Set<String> restricted,
-    boolean memberDefault,
-    Teams teams) {
+    AccessSettings settings,
+    Teams teams,
+    Optional<SafeDefaults> safeDefaults) {
   /** Contains only the built-in roles. */
   public static final TenantRoles BUILT_IN = new TenantRoles(Map.of());
 
@@ -59,9 +61,40 @@ public record TenantRoles(
     restricted = Set.copyOf(restricted);
   }
 
+  /** Creates the roles of a tenant without the safe defaults. */
+  public TenantRoles(
+      Map<String, Role> roles,
+      Set<String> exclusive,
+      Set<String> restricted,
+      boolean memberDefault,
+      Teams teams) {
+    this(
+        roles,
+        exclusive,
+        restricted,
+        new AccessSettings(memberDefault, teams.separated(), Optional.empty()),
+        teams,
+        Optional.empty());
+  }
+
   /** Creates the roles of a tenant that has never changed one and keeps the member default. */
   public TenantRoles(Map<String, Role> roles) {
     this(roles, Set.of(), Set.of(), true, Teams.NONE);
+  }
+
+  /** Returns whether principals without an exclusive role are members by default. */
+  public boolean memberDefault() {
+    return settings.effective().memberDefault();
+  }
+
+  /** Returns whether the tenant has turned on the safe defaults. */
+  public boolean hasSafeDefaults() {
+    return safeDefaults.isPresent();
+  }
+
+  /** Returns whether the safe defaults void the votes, delegations and grants of this person. */
+  public boolean isOffboarded(String principal) {
+    return safeDefaults.flatMap(it -> it.offboardedAt(principal)).isPresent();
   }
 
   /** One stored version of a role, which is deleted if the role was deleted afterwards. */
@@ -118,15 +151,33 @@ public record TenantRoles(
 
   /** Returns a copy in which the members of a team may also call what the team owns. */
   public TenantRoles with(Function<String, Set<Grant>> grantsByTeam) {
-    return new TenantRoles(roles, exclusive, restricted, memberDefault, teams.with(grantsByTeam));
+    return new TenantRoles(
+        roles, exclusive, restricted, settings, teams.with(grantsByTeam), safeDefaults);
+  }
+
+  /**
+   * Returns the permissions of a principal with these roles. With the safe defaults, being named as
+   * an approver suffices to decide, except for a service whose role lists all that it may do.
+   */
+  public Permissions rightsOf(String principal, Set<String> names) {
+    boolean decides =
+        hasSafeDefaults()
+            && (principal.startsWith(Owner.PERSON_PREFIX)
+                || !(restricts(names) || names.contains(Role.EXTERNAL)));
+    return rights(names, decides ? APPROVING : Set.of());
   }
 
   /** Returns the explicit and implied permissions of the given roles. */
   public Permissions rights(Set<String> names) {
+    return rights(names, Set.of());
+  }
+
+  private Permissions rights(Set<String> names, Set<Grant> further) {
     if (names.contains(Role.ADMIN)) {
       return Permissions.ALL;
     }
     Set<Grant> grants = new HashSet<>(impliedGrants(names));
+    grants.addAll(further);
     for (String name : names) {
       Role role = roles.get(name);
       if (role != null) {
@@ -154,7 +205,7 @@ public record TenantRoles(
       if (member != null) {
         return member.grants();
       }
-      if (explicit || (memberDefault && !restricts(names))) {
+      if (explicit || (memberDefault() && !restricts(names))) {
         return Set.of(Grant.ORDINARY);
       }
     }
@@ -176,7 +227,7 @@ public record TenantRoles(
 
   /** Returns whether holders of these roles are members only because that is the default. */
   public boolean appliesMemberDefault(Set<String> names) {
-    return memberDefault
+    return memberDefault()
         && !roles.containsKey(Role.MEMBER)
         && Stream.of(Role.ADMIN, Role.MEMBER, Role.EXTERNAL).noneMatch(names::contains)
         && !restricts(names);
@@ -207,8 +258,10 @@ public record TenantRoles(
   }
 
   /** Returns the roles as they would be with other settings. */
-  public TenantRoles under(AccessSettings settings, Function<String, Set<Grant>> grantsByTeam) {
-    Teams changed = teams.withSeparation(settings.separated()).with(grantsByTeam);
-    return new TenantRoles(roles, exclusive, restricted, settings.memberDefault(), changed);
+  public TenantRoles under(AccessSettings other, Function<String, Set<Grant>> grantsByTeam) {
+    Teams changed = teams.withSeparation(other.effective().separated()).with(grantsByTeam);
+    Optional<SafeDefaults> safe =
+        other.defaults().map(_ -> safeDefaults.orElse(SafeDefaults.EMPTY));
+    return new TenantRoles(roles, exclusive, restricted, other, changed, safe);
   }
 }

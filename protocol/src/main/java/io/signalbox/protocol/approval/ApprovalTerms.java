@@ -3,6 +3,7 @@ package io.signalbox.protocol.approval;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The conditions of an approval request other than its approvers. They are stored with the request,
@@ -38,5 +39,11 @@ public record ApprovalTerms(
   /** Returns a copy without earlier approvals. */
   public ApprovalTerms withoutGranted() {
     return new ApprovalTerms(rules, List.of(), reasonRequired, neverBy, delegable, why, schema);
+  }
+
+  /** Returns a copy under which these principals may not decide either. */
+  public ApprovalTerms barring(List<String> principals) {
+    List<String> barred = Stream.concat(neverBy.stream(), principals.stream()).toList();
+    return new ApprovalTerms(rules, granted, reasonRequired, barred, delegable, why, schema);
   }
 }

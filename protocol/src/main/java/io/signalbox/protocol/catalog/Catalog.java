@@ -125,6 +125,12 @@ public interface Catalog {
   /** Lists the credentials that the tenant's tools and deployed workflow versions use. */
   CompletionStage<List<CredentialUse>> credentialUses(String tenant);
 
+  /** Lists the tools, workflows and grants that the safe defaults would stop or pause. */
+  CompletionStage<List<StoppedDefinition>> previewSafeDefaults(String tenant);
+
+  /** Returns when every node knows of the changes that were made outside the catalog. */
+  CompletionStage<?> reload(String tenant);
+
   /** Gets the tenant's current roles. */
   CompletionStage<TenantRoles> roles(String tenant);
 
@@ -173,6 +179,9 @@ public interface Catalog {
       this(resource, Optional.empty());
     }
   }
+
+  /** A definition that would not work as before, with the reason and the remedy. */
+  record StoppedDefinition(String kind, String name, String reason) {}
 
   /** A page of resources. */
   record Page(List<CatalogResource> items, Optional<String> nextCursor) {

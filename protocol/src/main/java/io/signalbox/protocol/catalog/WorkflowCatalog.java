@@ -45,6 +45,9 @@ public interface WorkflowCatalog {
   /** Deletes a version. It is refused as a conflict while a run of that version is active. */
   CompletionStage<?> delete(String tenant, String namespace, String name, String version);
 
+  /** Lets the principal take the place of the workflow's authors, and returns whether it exists. */
+  CompletionStage<Boolean> adopt(Principal by, String namespace, String name);
+
   /** Finds the credentials that the versions of a workflow hold in plain text. */
   CompletionStage<List<String>> findCredentials(String tenant, WorkflowRef workflow);
 

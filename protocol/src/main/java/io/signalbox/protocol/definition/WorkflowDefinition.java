@@ -23,8 +23,7 @@ import java.util.TreeSet;
  * @param extensions the extensions in declaration order
  * @param delegated the permissions that its author had at deployment, which limit its runs; absent
  *     if there is no limit
- * @param author the principal that deployed it, if that is known
- * @param secretsChecked whether the secrets of the settings need the permission of that author
+ * @param deployment who deployed it and under which rules, if that is known
  */
 public record WorkflowDefinition(
     WorkflowRef ref,
@@ -38,17 +37,31 @@ public record WorkflowDefinition(
     Map<String, WorkflowStep> steps,
     List<WorkflowExtension> extensions,
     Optional<Permissions> delegated,
-    Optional<Caller> author,
-    boolean secretsChecked) {
+    Optional<WorkflowAuthor> deployment) {
   public WorkflowDefinition {
     secrets = Map.copyOf(secrets);
     steps = Map.copyOf(steps);
     extensions = List.copyOf(extensions);
   }
 
+  /** Returns the principal that deployed it, if that is known. */
+  public Optional<Caller> author() {
+    return deployment.map(WorkflowAuthor::caller);
+  }
+
+  /** Returns whether the secrets of the settings need the permission of its author. */
+  public boolean secretsChecked() {
+    return deployment.filter(WorkflowAuthor::secretsChecked).isPresent();
+  }
+
+  /** Returns whether it was deployed with the safe defaults. Undoing them does not change that. */
+  public boolean hasSafeDefaults() {
+    return deployment.filter(WorkflowAuthor::safeDefaults).isPresent();
+  }
+
   /** Returns the author as an owner, who usually pays for the runs that nobody requested. */
   public Owner owner() {
-    return author.map(it -> it.owner().withoutEndUser()).orElse(Owner.ADMINISTRATORS);
+    return author().map(it -> it.owner().withoutEndUser()).orElse(Owner.ADMINISTRATORS);
   }
 
   /** Returns a copy whose runs are limited to its author's permissions. */
@@ -65,8 +78,7 @@ public record WorkflowDefinition(
         steps,
         extensions,
         limit,
-        author,
-        secretsChecked);
+        deployment);
   }
 
   /** Returns a copy whose runs may use the secrets that this principal may use. */
@@ -83,8 +95,7 @@ public record WorkflowDefinition(
         steps,
         extensions,
         delegated,
-        principal.map(WorkflowAuthor::caller),
-        principal.filter(WorkflowAuthor::secretsChecked).isPresent());
+        principal);
   }
 
   /** Returns the names under {@code use.secrets}, in alphabetical order. */

@@ -22,6 +22,11 @@ public record Freeze(String id, String what, String target, String reason, Strin
   public static final String PERSON = "user";
   public static final String EVERYTHING = "everything";
 
+  /**
+   * The kind of the freeze that holds a workflow's run until it is adopted. Nobody can create one.
+   */
+  public static final String WORKFLOW = "workflow";
+
   /** Returns whether the freeze covers the resource of this kind and name. */
   public boolean covers(String kind, String name) {
     return what.equals(EVERYTHING) || (what.equals(kind) && target.equals(name));

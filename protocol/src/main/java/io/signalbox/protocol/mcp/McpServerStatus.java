@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The status of an MCP server: its health, its offer and the accepted part of the offer.
@@ -65,6 +66,36 @@ public record McpServerStatus(
             .path(item.path("name").asText())
             .valueStream()
             .anyMatch(it -> it.asText().equals(pin));
+  }
+
+  /**
+   * Returns the overrides that restrict a tool which the server does not have, once its tools are
+   * known.
+   */
+  public List<String> unmatchedSafeguards() {
+    return unmatchedSafeguardsOf(server);
+  }
+
+  /** Like {@link #unmatchedSafeguards()}, for another definition of the same server. */
+  public List<String> unmatchedSafeguardsOf(McpServerDefinition definition) {
+    if (accepted.filter(it -> !it.isEmpty()).isEmpty()) {
+      return List.of();
+    }
+    Set<String> listed = McpPins.items(offered.orElseGet(Json::object)).keySet();
+    return definition.tools().entrySet().stream()
+        .filter(
+            it ->
+                !accepted.get().has("tools/" + it.getKey())
+                    && !listed.contains("tools/" + it.getKey()))
+        .filter(
+            it ->
+                !it.getValue().approvers().isEmpty()
+                    || it.getValue().confirm()
+                    || it.getValue().hidden()
+                    || it.getValue().action().isPresent())
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
   }
 
   /** Returns a new offer as it is stored, with the forms that are accepted for accounts. */

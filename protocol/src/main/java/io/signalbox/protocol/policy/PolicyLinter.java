@@ -3,9 +3,14 @@ package io.signalbox.protocol.policy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ValidationError;
 import java.util.List;
+import java.util.function.Function;
 
 /** Finds likely mistakes in the conditions of a policy that is valid. */
 public interface PolicyLinter {
-  /** Returns the warnings for a policy in the form that the API takes. */
-  List<ValidationError> findWarnings(JsonNode policy);
+  /**
+   * Returns the warnings for a policy in the form that the API takes.
+   *
+   * @param schemas returns the JSON Schema of a tool's arguments, or a missing node
+   */
+  List<ValidationError> findWarnings(JsonNode policy, Function<String, JsonNode> schemas);
 }

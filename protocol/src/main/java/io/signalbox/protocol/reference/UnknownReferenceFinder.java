@@ -1,6 +1,7 @@
 package io.signalbox.protocol.reference;
 
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.access.SimilarNames;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.reference.ResourceReference.Relation;
@@ -68,8 +69,13 @@ public final class UnknownReferenceFinder {
 
   private boolean isUnknown(ResourceId user, ResourceReference reference) {
     ResourceId target = reference.target();
+    if (reference.isPattern()) {
+      return user.kind().equals("policy")
+          && target.kind().equals(ResourceId.TOOL)
+          && !matchesTool(target);
+    }
     // The API does not tell whether a workflow exists in a namespace that the caller cannot read.
-    if (reference.isPattern() || (target.namespace().isPresent() && !isReadable.test(target))) {
+    if (target.namespace().isPresent() && !isReadable.test(target)) {
       return false;
     }
     return switch (reference.relation()) {
@@ -80,6 +86,15 @@ public final class UnknownReferenceFinder {
           (!exists(target) && !isHeld(target) && !beginsRouteName(user, reference))
               || lacksVersion(reference);
     };
+  }
+
+  private boolean matchesTool(ResourceId pattern) {
+    return existsElsewhere.test(pattern)
+        || graph.resources().keySet().stream()
+            .anyMatch(
+                it ->
+                    it.kind().equals(ResourceId.TOOL)
+                        && GlobPattern.matches(pattern.name(), it.name()));
   }
 
   /** In {@code team/fast}, the first part names no provider if a route has the whole name. */
@@ -111,6 +126,10 @@ public final class UnknownReferenceFinder {
 
   private String word(ResourceId user, ResourceReference reference) {
     ResourceId target = reference.target();
+    if (reference.isPattern()) {
+      return "has the pattern '%s', which matches no tool yet; check the spelling"
+          .formatted(target.name());
+    }
     if (lacksVersion(reference)) {
       return "names version %s of the %s, which is not deployed; deploy it or name another version"
           .formatted(reference.version().orElseThrow(), target.describe());

@@ -1,7 +1,11 @@
 package io.signalbox.protocol.run;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.signalbox.protocol.SessionId;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -17,6 +21,7 @@ import java.util.Optional;
  * @param sessionCall the outermost agent's call that waits for this run, and so for all that it
  *     holds
  * @param conversation the conversation for which the parent works
+ * @param safeguards present if the parent started with the safe defaults
  */
 public record ParentRun(
     String run,
@@ -27,7 +32,46 @@ public record ParentRun(
     Optional<List<String>> namespaces,
     Optional<String> root,
     Optional<SessionCall> sessionCall,
-    Optional<ActionScope> conversation) {
+    Optional<ActionScope> conversation,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Safeguards> safeguards) {
+  /**
+   * What a child takes over from its ancestors.
+   *
+   * @param eventsSince the start of the topmost one
+   * @param neverBy the people who may not decide their approvals
+   * @param approvedTools the digests of the tools that their latest approval task covers
+   */
+  public record Safeguards(
+      Instant eventsSince, List<String> neverBy, Optional<Map<String, String>> approvedTools) {
+    public Safeguards {
+      neverBy = List.copyOf(neverBy);
+    }
+  }
+
+  /** Describes a parent without the safe defaults. */
+  public ParentRun(
+      String run,
+      String task,
+      String key,
+      boolean awaited,
+      int depth,
+      Optional<List<String>> namespaces,
+      Optional<String> root,
+      Optional<SessionCall> sessionCall,
+      Optional<ActionScope> conversation) {
+    this(
+        run,
+        task,
+        key,
+        awaited,
+        depth,
+        namespaces,
+        root,
+        sessionCall,
+        conversation,
+        Optional.empty());
+  }
+
   /**
    * A tool call of the session's message with this key.
    *
@@ -35,6 +79,7 @@ public record ParentRun(
    */
   public record SessionCall(SessionId session, String key, String callId, boolean answerable) {}
 
+  @JsonCreator
   public ParentRun {
     namespaces = namespaces.map(List::copyOf);
   }

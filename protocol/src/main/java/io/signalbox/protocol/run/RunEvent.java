@@ -121,6 +121,7 @@ public sealed interface RunEvent {
    * @param caller the credential that started the run, with its roles; absent if there was none
    * @param trace the parent span; absent if the run has its own trace
    * @param inherited the calls of the child run that this run replaces
+   * @param safeDefaults whether the safe defaults of the tenant or of the version applied
    */
   record RunStarted(
       WorkflowRef workflow,
@@ -135,10 +136,32 @@ public sealed interface RunEvent {
       Optional<String> secretTag,
       Optional<Caller> caller,
       Optional<SpanId> trace,
-      Optional<InheritedCalls> inherited)
+      Optional<InheritedCalls> inherited,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean safeDefaults)
       implements RunEvent {
+    @JsonCreator
     public RunStarted {
       labels = Map.copyOf(labels);
+    }
+
+    /** Starts a run without the safe defaults. */
+    public RunStarted(
+        WorkflowRef workflow,
+        String digest,
+        JsonNode input,
+        Optional<JsonNode> value,
+        Map<String, String> labels,
+        String startedBy,
+        boolean hidden,
+        Optional<Instant> deadline,
+        Optional<ParentRun> parent,
+        Optional<String> secretTag,
+        Optional<Caller> caller,
+        Optional<SpanId> trace,
+        Optional<InheritedCalls> inherited) {
+      this(
+          workflow, digest, input, value, labels, startedBy, hidden, deadline, parent, secretTag,
+          caller, trace, inherited, false);
     }
 
     /** Returns the run's owner. */
@@ -610,6 +633,7 @@ public sealed interface RunEvent {
    * @param keptVoters present if the event gives an open request the terms of the current rules.
    *     The votes and delegations of these approvers stay. Release 0.6 ignores the field, and asks
    *     anew.
+   * @param toolDigests with the safe defaults, the tools that a task's approval covers, as they are
    */
   record ApprovalRequested(
       long id,
@@ -628,9 +652,52 @@ public sealed interface RunEvent {
       List<Escalation> escalate,
       List<String> channels,
       Optional<ApprovalTerms> terms,
-      Optional<List<String>> keptVoters)
+      Optional<List<String>> keptVoters,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Map<String, String>> toolDigests)
       implements RunEvent, OfApproval {
+    /** Creates a request that is bound to no tools. */
+    public ApprovalRequested(
+        long id,
+        String task,
+        String approvalId,
+        String title,
+        JsonNode details,
+        Optional<String> tool,
+        Optional<JsonNode> arguments,
+        Optional<String> argumentsHash,
+        Optional<String> risk,
+        String requestedBy,
+        List<String> approvers,
+        int quorum,
+        Optional<Instant> expires,
+        List<Escalation> escalate,
+        List<String> channels,
+        Optional<ApprovalTerms> terms,
+        Optional<List<String>> keptVoters) {
+      this(
+          id,
+          task,
+          approvalId,
+          title,
+          details,
+          tool,
+          arguments,
+          argumentsHash,
+          risk,
+          requestedBy,
+          approvers,
+          quorum,
+          expires,
+          escalate,
+          channels,
+          terms,
+          keptVoters,
+          Optional.empty());
+    }
+
+    @JsonCreator
     public ApprovalRequested {
+      toolDigests = toolDigests.map(Map::copyOf);
       keptVoters = keptVoters.map(List::copyOf);
       approvers = List.copyOf(approvers);
       escalate = List.copyOf(escalate);

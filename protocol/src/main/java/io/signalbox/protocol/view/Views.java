@@ -51,6 +51,9 @@ public interface Views {
   /** Reads a run's events with numbers above {@code after}, directly from its journal. */
   CompletionStage<Events> history(RunId run, long after, int limit);
 
+  /** Returns a task of the run or of its unfinished children whose write a retry could repeat. */
+  CompletionStage<Optional<String>> findUnknownWrite(RunId run);
+
   /** Returns the root of the run's span tree, in the API's format. */
   CompletionStage<JsonNode> trace(RunId run);
 

@@ -11,6 +11,7 @@ import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.support.settings.SettingsBinder;
 import io.signalbox.runtime.account.UserConnectionTable;
+import io.signalbox.runtime.catalog.SafeDefaultsTable;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.schedule.ScheduleSettings;
 import io.signalbox.runtime.schedule.ScheduleTable;
@@ -88,7 +89,9 @@ public final class JdbcPersonDirectory implements PersonDirectory {
               + " holds the gateway's admin key and cannot be offboarded. Replace that key in the gateway's settings instead.");
     }
     var revocation = new Revocation(id, ApiKeyTable.truncateToMicros(NodeClock.now()), by, reason);
-    boolean pauses = pausesSchedules.orElse(schedules.pauseOnOffboarding());
+    boolean pauses =
+        pausesSchedules.orElse(schedules.pauseOnOffboarding())
+            || database.callOrRefuse(it -> SafeDefaultsTable.isOn(it, tenant));
     Offboarded result =
         database.callOrRefuse(connection -> disable(connection, tenant, revocation, pauses));
     // A failover must not bring the credentials back.
@@ -145,12 +148,8 @@ public final class JdbcPersonDirectory implements PersonDirectory {
   }
 
   @Override
-  public void adoptSchedule(String tenant, String schedule, String by) {
-    if (!database.callOrRefuse(it -> ScheduleTable.adopt(it, tenant, schedule, by))) {
-      throw RefusalException.notFound(
-          "The workflow %s has no schedule. GET /v1/schedules lists those that have one."
-              .formatted(schedule));
-    }
+  public boolean adoptSchedule(String tenant, String schedule, String by) {
+    return database.callOrRefuse(it -> ScheduleTable.adopt(it, tenant, schedule, by));
   }
 
   @Override

@@ -85,7 +85,9 @@ final class PrincipalResolver {
     }
     Set<String> roles = tenantRoles.rolesOf(authenticated.id(), explicit, membership.teams());
     Permissions permissions =
-        authenticated.localAdmin() ? Permissions.ALL : tenantRoles.rights(roles);
+        authenticated.localAdmin()
+            ? Permissions.ALL
+            : tenantRoles.rightsOf(authenticated.id(), roles);
     return new Principal(
         authenticated.tenant(),
         authenticated.id(),

@@ -391,6 +391,10 @@ record CatalogClient(
             throw RefusalException.conflict("The built-in tools cannot be deleted.")
                 .withCode(ErrorCode.RESOURCE_IN_USE);
           }
+          if (kind.equals("tool") && caller.isPresent()) {
+            SafeguardCheck.requireDeletable(
+                caller.get(), name, Blocking.join(node.tenantRules().loadLatest(tenant)));
+          }
           return operation.change(
               tenant, it -> OpenApiServiceRepository.deleteResource(it, tenant, kind, name));
         });
@@ -409,6 +413,16 @@ record CatalogClient(
           return operation.transaction(
               it -> new CredentialUseTable(operation, rules).read(it, tenant));
         });
+  }
+
+  @Override
+  public CompletionStage<List<StoppedDefinition>> previewSafeDefaults(String tenant) {
+    return slow().run(it -> SafeDefaultsPreviewer.find(it, tenant));
+  }
+
+  @Override
+  public CompletionStage<?> reload(String tenant) {
+    return change(tenant, _ -> tenant);
   }
 
   @Override

@@ -53,7 +53,7 @@ record CredentialUseTable(CatalogOperation operation, TenantRules rules) {
     List<String> names = KINDS.contains(saved.kind()) ? namesIn(saved) : List.of();
     if (!names.isEmpty()
         && names.stream().allMatch(it -> CredentialRules.mayUse(by.rights(), by.roles(), it))) {
-      WorkflowAuthorTable.record(connection, by, saved);
+      WorkflowAuthorTable.record(connection, by.tenant(), WorkflowAuthor.of(by), saved);
       if (!UpstreamAccess.of(saved.body().path("config")).secrets().isEmpty()) {
         // An unchanged tool is no new version, but its author puts these fields into effect.
         ResourceRepository.incrementRevision(connection, by.tenant());

@@ -1,21 +1,34 @@
 package io.signalbox.runtime.catalog;
 
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Streams;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.SimilarNames;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.support.json.Slip;
 import io.signalbox.runtime.definition.RejectionRule;
 import io.signalbox.runtime.definition.RetriedWrites;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Finds the parts of a valid workflow that are unlikely to do what their author wants. */
-final class DefinitionLinter {
+public final class DefinitionLinter {
+  /** The arguments of calls that take any fields. */
+  private static final List<String> FREE_FORM =
+      List.of("arguments", "parameters", "headers", "query", "body", "details", "data", "schema");
+
+  private DefinitionLinter() {}
+
   /** Returns the warnings that checking, deploying and reading the workflow report. */
   static List<ValidationError> findWarnings(WorkflowDefinition definition, TenantRules rules) {
     var retried = RetriedWrites.findWarnings(definition, rules::tool).stream();
@@ -23,8 +36,79 @@ final class DefinitionLinter {
         definition.steps().values().stream()
             .sorted(Comparator.comparing(WorkflowStep::pointer))
             .flatMap(it -> checkApproval(it, rules).stream());
-    return Streams.concat(RejectionRule.findWarnings(definition).stream(), retried, approvals)
+    var slips = findSlips(definition, rules).stream().map(Slip::toError);
+    return Streams.concat(
+            RejectionRule.findWarnings(definition).stream(), retried, slips, approvals)
         .toList();
+  }
+
+  /**
+   * Returns the safeguards of tasks that are misspelt, or are at a place where they protect
+   * nothing.
+   */
+  public static List<Slip> findSlips(WorkflowDefinition definition, TenantRules rules) {
+    return definition.steps().values().stream()
+        .sorted(Comparator.comparing(WorkflowStep::pointer))
+        .flatMap(it -> Stream.concat(checkMetadata(it), checkArguments(it, rules)))
+        .toList();
+  }
+
+  private static Stream<Slip> checkMetadata(WorkflowStep step) {
+    String at = step.pointer() + "/metadata";
+    ObjectNode own = Json.object();
+    step.source().path("metadata").forEachEntry(own::set);
+    own.remove("signalbox");
+    Stream<Slip> misspelt =
+        own.propertyStream()
+            .map(Map.Entry::getKey)
+            .filter(it -> SimilarNames.closest(it, Set.of("signalbox"), 2).isPresent())
+            .map(
+                it ->
+                    new Slip(
+                        JsonPointer.compile(at).appendProperty(it).toString(),
+                        "has no effect; did you mean 'signalbox'?",
+                        true));
+    return Stream.concat(misspelt, Slip.findMisplaced(at, own, false).stream());
+  }
+
+  /** A field that the called tool declares is one of its arguments, whatever it looks like. */
+  private static Stream<Slip> checkArguments(WorkflowStep step, TenantRules rules) {
+    if (!(step.task() instanceof WorkflowTask.Call(CallKind kind, JsonNode with))) {
+      return Stream.empty();
+    }
+    JsonNode declared = declaredArguments(with, rules);
+    String at = step.pointer() + "/with/";
+    Stream<Slip> misplaced =
+        FREE_FORM.stream()
+            .flatMap(
+                field -> {
+                  JsonNode value = step.source().path("with").path(field);
+                  if (kind == CallKind.TOOL && value instanceof ObjectNode fields) {
+                    value =
+                        fields
+                            .deepCopy()
+                            .remove(declared.propertyStream().map(Map.Entry::getKey).toList());
+                  }
+                  return Slip.findMisplaced(at + field, value, kind != CallKind.APPROVAL).stream();
+                })
+            .map(
+                it ->
+                    it.pointer().equals(at + "arguments/approval")
+                        ? new Slip(
+                            it.pointer(),
+                            "This is sent as an argument and asks nobody. Put approval beside arguments.",
+                            true)
+                        : it);
+    return Stream.concat(
+        misplaced,
+        Slip.findMisplaced(at + "approval/details", with.at("/approval/details"), false).stream());
+  }
+
+  private static JsonNode declaredArguments(JsonNode with, TenantRules rules) {
+    return rules
+        .tool(with.path("tool").asText())
+        .map(it -> it.parameters().path("properties"))
+        .orElseGet(Json::object);
   }
 
   private static List<ValidationError> checkApproval(WorkflowStep step, TenantRules rules) {
@@ -36,17 +120,7 @@ final class DefinitionLinter {
     String at = step.pointer() + "/with";
     JsonNode arguments = with.path("arguments");
     JsonNode approval = with.path("approval");
-    JsonNode declared =
-        rules
-            .tool(with.path("tool").asText())
-            .map(it -> it.parameters().path("properties"))
-            .orElseGet(Json::object);
-    if (arguments.path("approval").has("approvers") && !declared.has("approval")) {
-      warnings.add(
-          new ValidationError(
-              at + "/arguments/approval",
-              "This is sent as an argument and asks nobody. Put approval beside arguments."));
-    }
+    JsonNode declared = declaredArguments(with, rules);
     for (JsonNode name : approval.path("editable")) {
       if ((arguments.isObject() || !declared.isEmpty())
           && !name.asText().startsWith("${")

@@ -257,6 +257,7 @@ final class McpServerRepository {
       throws SQLException {
     Map<String, String> leftOut = new TreeMap<>();
     Set<String> existing = new HashSet<>(toolNames(connection, it.tenant(), it.server().name()));
+    boolean withholds = withholdsTools(connection, it);
     JsonNode accepted = it.accepted().orElseGet(Json::object);
     for (var item : accepted.properties()) {
       String remoteName = item.getValue().path("name").asText();
@@ -265,6 +266,13 @@ final class McpServerRepository {
         leftOut.put("", "it has no name");
       } else if (tool && it.server().tools().getOrDefault(remoteName, McpToolRule.NONE).hidden()) {
         leftOut.put(remoteName, "it is hidden by /tools/" + remoteName);
+      } else if (tool
+          && withholds
+          && !existing.contains(McpToolNames.of(it.server(), remoteName))) {
+        leftOut.put(
+            remoteName,
+            "the safeguards under /tools/%s match no tool and may be meant for it; correct or remove them"
+                .formatted(it.unmatchedSafeguards().getFirst()));
       } else if (tool && !existing.contains(McpToolNames.of(it.server(), remoteName))) {
         String taken = McpToolNames.of(it.server(), remoteName);
         leftOut.put(
@@ -281,11 +289,14 @@ final class McpServerRepository {
     McpServerStatus status = findStatus(connection, tenant, server).orElseThrow();
     if (status.offered().isPresent() && status.accepted().isPresent()) {
       Set<String> stale = new HashSet<>(toolNames(connection, tenant, server));
+      boolean withholds = withholdsTools(connection, status);
       for (ToolDefinition tool :
           McpToolMapper.of(status.server(), status.accepted().get(), status.offered().get())) {
         var latest = ResourceRepository.findLatest(connection, tenant, "tool", "", tool.name());
         boolean nameTaken = latest.filter(it -> !ownedBy(it, server)).isPresent();
-        if (!nameTaken) {
+        if (!nameTaken
+            && !(withholds
+                && !status.server().tools().containsKey(tool.config().path("tool").asText()))) {
           ResourceRepository.put(connection, tenant, "tool", tool.name(), Json.tree(tool));
           stale.remove(tool.name());
         }
@@ -295,6 +306,16 @@ final class McpServerRepository {
       }
     }
     return status;
+  }
+
+  /**
+   * With the safe defaults, the tool that a misspelt safeguard was meant for must not run without
+   * it.
+   */
+  private static boolean withholdsTools(Connection connection, McpServerStatus status)
+      throws SQLException {
+    return !status.unmatchedSafeguards().isEmpty()
+        && SafeDefaultsTable.isOn(connection, status.tenant());
   }
 
   private static boolean ownedBy(CatalogResource tool, String server) {

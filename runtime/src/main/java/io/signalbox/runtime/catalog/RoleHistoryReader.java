@@ -2,6 +2,7 @@ package io.signalbox.runtime.catalog;
 
 import io.signalbox.protocol.access.AccessSettings;
 import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.access.SafeDefaults;
 import io.signalbox.protocol.access.Team;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.TenantRoles;
@@ -20,14 +21,14 @@ import java.util.Set;
 /**
  * Reads a tenant's roles from all their stored versions, because a role that was emptied or deleted
  * still restricts its holders. An unreadable role grants nothing, and unreadable settings switch
- * the member default off and separation on. The teams are read in the same way.
+ * the safe defaults on. The teams are read in the same way.
  */
 final class RoleHistoryReader {
   static TenantRoles read(Connection connection, String tenant) throws SQLException {
     List<TenantRoles.Version> history = new ArrayList<>();
     Set<String> unreadable = new HashSet<>();
     List<Teams.Version> teams = new ArrayList<>();
-    AccessSettings settings = new AccessSettings(true, false);
+    AccessSettings settings = AccessSettings.INITIAL;
     String sql =
         "select kind, name, body, deleted_at is not null as deleted from resource"
             + " where tenant = ? and kind in ('role', 'team', ?) order by ordinal";
@@ -36,7 +37,9 @@ final class RoleHistoryReader {
         String name = rows.getString("name");
         if (rows.getString("kind").equals(AccessSettings.KIND)) {
           settings =
-              parse(tenant, rows, AccessSettings.class).orElse(new AccessSettings(false, true));
+              parse(tenant, rows, AccessSettings.class)
+                  .orElse(
+                      new AccessSettings(false, true, Optional.of(AccessSettings.SAFE_DEFAULTS)));
         } else if (rows.getString("kind").equals(Team.KIND)) {
           boolean deleted = rows.getBoolean("deleted");
           parse(tenant, rows, Team.class)
@@ -53,9 +56,14 @@ final class RoleHistoryReader {
     }
     TenantRoles roles = TenantRoles.of(history, settings.memberDefault());
     unreadable.addAll(roles.exclusive());
-    var allTeams = new Teams(teams, readGroups(connection, tenant, teams), settings.separated());
+    var allTeams =
+        new Teams(teams, readGroups(connection, tenant, teams), settings.effective().separated());
+    Optional<SafeDefaults> safeDefaults =
+        settings.defaults().isPresent()
+            ? Optional.of(SafeDefaultsTable.read(connection, tenant))
+            : Optional.empty();
     return new TenantRoles(
-        roles.roles(), unreadable, roles.restricted(), settings.memberDefault(), allTeams);
+        roles.roles(), unreadable, roles.restricted(), settings, allTeams, safeDefaults);
   }
 
   private static List<Teams.Groups> readGroups(

@@ -8,7 +8,11 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.access.CredentialRules;
+import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.ApprovalPolicy;
@@ -27,19 +31,36 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Refuses a change that weakens the safeguards of a tool, unless an administrator makes it. It
- * compares with the last stored version even if that was deleted, and holds the resource's lock
- * until the change is stored.
+ * Refuses a change that weakens the safeguards of a tool, unless an administrator makes it or, with
+ * the safe defaults, a lead of its team. It compares with the last stored version even if that was
+ * deleted, and holds the resource's lock until the change is stored.
  */
 final class SafeguardCheck {
+  /** The fields of a guarded tool that are harmless, or that a member can only tighten. */
+  private static final Set<String> OPEN_TO_MEMBERS =
+      Set.of(
+          "description",
+          "result",
+          "timeout",
+          "fuse",
+          "waitWhileDown",
+          "approvers",
+          "approval",
+          "risk",
+          "taint");
+
+  private static final Set<String> ADDED_SAFEGUARDS = Set.of("action", "confirm");
+
   static Saved putTool(Connection connection, Principal by, ToolDefinition tool, TenantRules rules)
       throws SQLException {
     JsonNode body = Json.tree(tool);
@@ -57,8 +78,14 @@ final class SafeguardCheck {
             .isEmpty()) {
       throw new RefusalException(refusal.get().withCode(ErrorCode.PERMISSION_DENIED));
     }
+    Optional<CatalogResource> stored = lockAndFindLast(connection, by.tenant(), "tool", name);
+    Ownership ownership =
+        rules
+            .accessRules()
+            .owners()
+            .find(new ResourceId(ResourceId.TOOL, name))
+            .orElseGet(() -> Ownership.ofNew(by));
     if (!by.rights().allowsInAllNamespaces(ToolSafeguards.PERMISSION)) {
-      Optional<CatalogResource> stored = lockAndFindLast(connection, by.tenant(), "tool", name);
       JsonNode credential = tool.config().path("credential");
       // A team decides where its own secrets go.
       List<String> sent = new ArrayList<>(UpstreamAccess.of(tool.config()).secrets());
@@ -69,13 +96,134 @@ final class SafeguardCheck {
         throw refuse("sets where the tool '" + name + "' sends a secret");
       }
       List<String> weakened = stored.map(last -> findWeakened(last, tool)).orElse(List.of());
-      if (!weakened.isEmpty()) {
+      if (!weakened.isEmpty() && !(rules.hasSafeDefaults() && answersFor(by, ownership))) {
         String fields = String.join(", ", weakened);
         throw refuse(
             "weakens " + fields + " of the tool '" + name + "', compared with its last version");
       }
     }
-    return ResourceRepository.put(connection, by.tenant(), "tool", name, body);
+    Set<String> vouchers = new HashSet<>(vouchingRoles(by));
+    if (stored
+        .filter(
+            it ->
+                sendsAlike(it.body(), body)
+                    && it.body().path("parameters").equals(body.path("parameters")))
+        .isPresent()) {
+      vouchers.addAll(SafeDefaultsTable.findVouchers(connection, by.tenant(), stored.get()));
+    }
+    List<String> warnings = checkGuards(by, tool, ownership, vouchers, rules, stored);
+    Saved saved = ResourceRepository.put(connection, by.tenant(), "tool", name, body);
+    if (SafeDefaultsTable.vouch(connection, by.tenant(), saved.resource(), vouchers)
+        && !saved.created()
+        && rules.hasSafeDefaults()) {
+      ResourceRepository.incrementRevision(connection, by.tenant());
+    }
+    return warnings.isEmpty() ? saved : saved.withWarnings(warnings);
+  }
+
+  private static Set<String> vouchingRoles(Principal by) {
+    return by.rights().allowsInAllNamespaces(ToolSafeguards.PERMISSION)
+        ? Set.of(Role.ADMIN)
+        : by.membership().led().stream().map(Teams::leadRoleOf).collect(Collectors.toSet());
+  }
+
+  private static boolean answersFor(Principal by, Ownership tool) {
+    return by.rights().allowsInAllNamespaces(ToolSafeguards.PERMISSION)
+        || tool.owner().team().filter(by.membership().led()::contains).isPresent();
+  }
+
+  /**
+   * Returns the warnings about a change of a guarded tool, and about a tool that gets around one.
+   * The safe defaults refuse both, unless a lead or an administrator answers for them.
+   */
+  private static List<String> checkGuards(
+      Principal by,
+      ToolDefinition tool,
+      Ownership ownership,
+      Set<String> vouchers,
+      TenantRules rules,
+      Optional<CatalogResource> stored) {
+    GuardedTools before = GuardedTools.of(rules);
+    GuardedTools after = before.with(tool, ownership, vouchers);
+    // Only a lead can delete a guarded tool with the safe defaults, so a deleted one binds nobody.
+    Optional<ToolDefinition> guarded =
+        Optional.ofNullable(rules.tools().get(tool.name())).filter(before::isGuarded);
+    List<String> changed =
+        guarded
+            .flatMap(_ -> stored)
+            .filter(_ -> !answersFor(by, ownership))
+            .map(it -> findChanged(it.body(), Json.tree(tool)))
+            .orElse(List.of());
+    List<String> findings = new ArrayList<>();
+    if (!changed.isEmpty()) {
+      findings.add(
+          "This changes %s of the tool %s, which has safeguards. Have a lead of its team or an administrator save it."
+              .formatted(String.join(", ", changed), tool.name()));
+    }
+    after.checkTool(tool).ifPresent(findings::add);
+    if (!rules.hasSafeDefaults()) {
+      return findings.stream()
+          .map(it -> "The safe defaults would refuse this definition. " + it)
+          .toList();
+    }
+    if (!findings.isEmpty()) {
+      throw refuseGuarded(findings.getFirst());
+    }
+    List<String> stopped =
+        rules.tools().values().stream()
+            .filter(it -> !it.name().equals(tool.name()) && after.isGuarded(tool))
+            .filter(
+                it ->
+                    after
+                        .owners()
+                        .allowsUse(Visibility.of(by), new ResourceId(ResourceId.TOOL, it.name())))
+            .filter(it -> after.findGuard(it).isPresent() && before.findGuard(it).isEmpty())
+            .map(ToolDefinition::name)
+            .sorted()
+            .toList();
+    return stopped.isEmpty()
+        ? List.of()
+        : List.of(
+            "These tools could get around the safeguards of this one, so their calls are refused until a lead or an administrator saves them: %s."
+                .formatted(String.join(", ", stopped)));
+  }
+
+  /**
+   * Returns the changed fields that are neither harmless nor compared by {@link ToolSafeguards}.
+   */
+  private static List<String> findChanged(JsonNode last, JsonNode next) {
+    return Stream.of(last, next)
+        .flatMap(JsonNode::propertyStream)
+        .map(Map.Entry::getKey)
+        .distinct()
+        .filter(
+            it -> !OPEN_TO_MEMBERS.contains(it) && !Json.isSameValue(last.path(it), next.path(it)))
+        .filter(it -> last.has(it) || !ADDED_SAFEGUARDS.contains(it))
+        .filter(
+            it ->
+                !it.equals("onUnknownOutcome")
+                    || next.path(it).asText().matches("idempotent|probe"))
+        .toList();
+  }
+
+  /** With the safe defaults, deleting a guarded tool would free what it reserves. */
+  static void requireDeletable(Principal by, String name, TenantRules rules) {
+    ToolDefinition tool = rules.tools().get(name);
+    Ownership ownership =
+        rules.accessRules().owners().ownershipOf(new ResourceId(ResourceId.TOOL, name));
+    if (rules.hasSafeDefaults()
+        && tool != null
+        && GuardedTools.of(rules).isGuarded(tool)
+        && !answersFor(by, ownership)) {
+      throw refuseGuarded(
+          "The tool %s has safeguards. Have a lead of its team or an administrator delete it."
+              .formatted(name));
+    }
+  }
+
+  private static RefusalException refuseGuarded(String detail) {
+    return new RefusalException(
+        new Refusal.NotAllowed(detail, GuardedTools.RULE).withCode(ErrorCode.PERMISSION_DENIED));
   }
 
   private static Optional<Refusal.NotAllowed> checkCredentials(

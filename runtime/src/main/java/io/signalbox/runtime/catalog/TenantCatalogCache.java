@@ -353,6 +353,7 @@ final class TenantCatalogCache {
     }
     tools.putAll(builtins);
     TenantRoles roles = RoleHistoryReader.read(connection, tenant);
+    grants.values().removeIf(it -> roles.isOffboarded(it.grantedBy()));
     DefinitionOwners owners = new OwnerTable(connection, tenant).read(tools, agents, roles.teams());
     AccessRules accessRules =
         new AccessRules(roles.with(owners::grantsOf), new PolicySet(policies), owners);

@@ -182,6 +182,11 @@ public record TenantRules(
         .filter(it -> reach().ofAgent(agent, entry, new ResourceId(ResourceId.AGENT, it)));
   }
 
+  /** Returns whether the tenant has turned on the safe defaults. */
+  public boolean hasSafeDefaults() {
+    return accessRules.roles().hasSafeDefaults();
+  }
+
   /** Returns whether owners limit what people see and which sessions and memories a run uses. */
   public boolean separatesTeams() {
     return accessRules().roles().teams().separated();

@@ -3,7 +3,6 @@ package io.signalbox.runtime.catalog;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
-import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.definition.WorkflowDefinition;
@@ -24,15 +23,14 @@ final class WorkflowAuthorTable {
   /** A deployed version. Its author is unknown if an earlier version of the gateway deployed it. */
   record Entry(String digest, Optional<WorkflowAuthor> author) {}
 
-  static void record(Connection connection, Principal by, CatalogResource saved)
+  static void record(Connection connection, String tenant, WorkflowAuthor by, CatalogResource saved)
       throws SQLException {
     String sql =
         "update resource set author = ?::json where tenant = ? and kind = ? and namespace = ? and name = ? and version = ? and deleted_at is null";
-    String author = Json.tree(WorkflowAuthor.of(by)).toString();
+    String author = Json.tree(by).toString();
     String namespace = saved.namespace();
     String version = saved.version();
-    Sql.update(
-        connection, sql, author, by.tenant(), saved.kind(), namespace, saved.name(), version);
+    Sql.update(connection, sql, author, tenant, saved.kind(), namespace, saved.name(), version);
   }
 
   /** Returns the most recent deployment of a definition, even if it was deleted. */
@@ -92,6 +90,7 @@ final class WorkflowAuthorTable {
         .or(
             () ->
                 Optional.of(
-                    new WorkflowAuthor(Caller.named("unreadable").limitedTo(none), none, true)));
+                    new WorkflowAuthor(
+                        Caller.named("unreadable").limitedTo(none), none, true, false)));
   }
 }

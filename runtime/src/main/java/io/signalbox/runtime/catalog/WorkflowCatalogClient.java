@@ -6,9 +6,11 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.catalog.Catalog.Found;
 import io.signalbox.protocol.catalog.Catalog.Page;
 import io.signalbox.protocol.catalog.Catalog.Saved;
@@ -112,6 +114,11 @@ record WorkflowCatalogClient(CatalogClient client, NodeCatalog node) implements 
   }
 
   @Override
+  public CompletionStage<Boolean> adopt(Principal by, String namespace, String name) {
+    return client.change(by.tenant(), it -> SafeDefaultsTable.adopt(it, by, namespace, name) > 0);
+  }
+
+  @Override
   public CompletionStage<List<String>> findCredentials(String tenant, WorkflowRef workflow) {
     return client.submit(
         _ -> node.credentials.find(tenant, workflow, node.catalogs.current(tenant).version()));
@@ -194,7 +201,13 @@ record WorkflowCatalogClient(CatalogClient client, NodeCatalog node) implements 
               operation.requireChangeable(
                   ResourceId.workflow(definition.ref().namespace(), definition.ref().name()));
               TenantRules rules = Blocking.join(node.catalogs.load(request.by().tenant())).rules();
-              return Blocking.join(node.dryRuns.dryRun(request, definition, rules));
+              // A dry run calls nothing, so it has the meaning of a deployment without its limits.
+              var unlimited =
+                  new WorkflowAuthor(
+                      Caller.named(request.by().id()), Optional.empty(), false, true);
+              var author = Optional.of(unlimited).filter(_ -> rules.hasSafeDefaults());
+              return Blocking.join(
+                  node.dryRuns.dryRun(request, definition.deployedBy(author), rules));
             });
   }
 }

@@ -24,6 +24,8 @@ import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.json.Slip;
+import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.ArgumentSchemaValidator;
 import io.signalbox.runtime.definition.DefinitionReadResult;
@@ -89,6 +91,13 @@ final class WorkflowDeployer {
             List<ValidationError> masks = findMasks(JsonPointer.empty(), definition.source());
             if (!masks.isEmpty()) {
               yield masks;
+            }
+            List<ValidationError> slips =
+                known.rules().hasSafeDefaults()
+                    ? Slip.certainOf(DefinitionLinter.findSlips(definition, known.rules()))
+                    : List.of();
+            if (!slips.isEmpty()) {
+              yield slips;
             }
             Optional<CredentialReservation> reserved = findReservation(definition, known.rules());
             if (reserved.isPresent()) {
@@ -243,8 +252,8 @@ final class WorkflowDeployer {
     WorkflowDefinition definition = readStorable(operation.node(), by, text);
     List<Finding> findings = check(operation.node(), by, definition);
     ResourceId id = ResourceId.workflow(definition.ref().namespace(), definition.ref().name());
-    Optional<CredentialReservation> reserved =
-        findReservation(definition, operation.node().catalogs.current(by.tenant()).rules());
+    TenantRules rules = Blocking.join(operation.node().catalogs.load(by.tenant())).rules();
+    Optional<CredentialReservation> reserved = findReservation(definition, rules);
     Database.Work<Saved> save =
         connection -> {
           var ref = definition.ref();
@@ -255,6 +264,9 @@ final class WorkflowDeployer {
           if (saved.created() && reserved.isPresent()) {
             var refusal = new Refusal.NotAllowed(reserved.get().describe(), reserved.get().rule());
             throw new RefusalException(refusal.withCode(ErrorCode.PERMISSION_DENIED));
+          }
+          if (saved.created() && rules.hasSafeDefaults()) {
+            Slip.refuse(DefinitionLinter.findSlips(definition, rules));
           }
           return saved;
         };
@@ -302,16 +314,21 @@ final class WorkflowDeployer {
       return ResourceRepository.deploy(connection, tenant, definition, text);
     }
     requireAllowed(definition, findings);
-    if (changesLimit(connection, by, definition)) {
+    // A crew's compiled tasks read every rejection, so the safe defaults must not change them.
+    boolean isCrew =
+        definition.source().at(WorkflowCatalog.CREW_DEFINITION).isObject()
+            && ref.namespace().equals(InternalTools.CREWS);
+    var author = WorkflowAuthor.of(by, !isCrew && SafeDefaultsTable.isOn(connection, tenant));
+    if (changesMeaning(connection, tenant, author, definition)) {
       throw RefusalException.conflict(
-              "Version %s of %s/%s was deployed with other permissions before it was deleted. Give it a new version."
+              "Version %s of %s/%s was deployed with other permissions or defaults before it was deleted. Give it a new version."
                   .formatted(ref.version(), ref.namespace(), ref.name()))
           .withCode(ErrorCode.VERSION_CONFLICT);
     }
     ResourceRepository.checkRequiredSuite(
         connection, tenant, ref.namespace(), ref.name(), definition.source());
     Saved saved = ResourceRepository.deploy(connection, tenant, definition, text);
-    WorkflowAuthorTable.record(connection, by, saved.resource());
+    WorkflowAuthorTable.record(connection, tenant, author, saved.resource());
     return saved;
   }
 
@@ -345,14 +362,20 @@ final class WorkflowDeployer {
         DefinitionCache.find(connection, by.tenant(), definition.digest()).orElseThrow(), false);
   }
 
-  /** Nodes cache a definition with its limit, so a restricted author must not inherit another's. */
-  private static boolean changesLimit(
-      Connection connection, Principal by, WorkflowDefinition definition) throws SQLException {
-    Optional<Permissions> limit = WorkflowAuthor.limitOf(by.rights());
-    return limit.isPresent()
-        && WorkflowAuthorTable.findLast(connection, by.tenant(), definition.digest())
-            .filter(it -> !it.author().flatMap(WorkflowAuthor::delegated).equals(limit))
-            .isPresent();
+  /**
+   * Nodes cache a definition with its limit and its defaults, so it must not return with others.
+   */
+  private static boolean changesMeaning(
+      Connection connection, String tenant, WorkflowAuthor author, WorkflowDefinition definition)
+      throws SQLException {
+    Optional<Permissions> limit = author.delegated();
+    return WorkflowAuthorTable.findLast(connection, tenant, definition.digest())
+        .map(WorkflowAuthorTable.Entry::author)
+        .filter(
+            it ->
+                (limit.isPresent() && !it.flatMap(WorkflowAuthor::delegated).equals(limit))
+                    || it.filter(WorkflowAuthor::safeDefaults).isPresent() != author.safeDefaults())
+        .isPresent();
   }
 
   private static void requireAllowed(WorkflowDefinition definition, List<Finding> findings) {

@@ -125,8 +125,7 @@ public final class DefinitionReader {
             compilation.steps,
             extensions,
             Optional.empty(),
-            Optional.empty(),
-            false));
+            Optional.empty()));
   }
 
   /** Inlines the functions loaded from catalogs, so that no run depends on a catalog. */

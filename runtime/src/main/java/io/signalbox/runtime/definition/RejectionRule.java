@@ -35,10 +35,12 @@ public enum RejectionRule {
   private static final String UNREAD =
       "Nothing reads the decision of the approval '%s', so the same tasks follow a rejection as an approval. Test .decision in the next task, or set onReject to fail.";
 
-  /** Returns the rule that the step chooses. */
-  public static Optional<RejectionRule> declaredBy(WorkflowStep step) {
+  /** Returns the rule that the step chooses. With the safe defaults, silence chooses to fail. */
+  public static Optional<RejectionRule> declaredBy(
+      WorkflowDefinition definition, WorkflowStep step) {
     return Optional.ofNullable(arguments(step).get(FIELD))
-        .map(it -> it.asText().equals("continue") ? CONTINUE : FAIL);
+        .map(it -> it.asText().equals("continue") ? CONTINUE : FAIL)
+        .or(() -> Optional.of(FAIL).filter(_ -> definition.hasSafeDefaults() && isApproval(step)));
   }
 
   /**
@@ -63,7 +65,7 @@ public enum RejectionRule {
   /** Warns of each approval that chooses no rule, or whose rejection nothing reads. */
   public static List<ValidationError> findWarnings(WorkflowDefinition definition) {
     return definition.steps().values().stream()
-        .filter(it -> isApproval(it) && declaredBy(it).orElse(CONTINUE) != FAIL)
+        .filter(it -> isApproval(it) && declaredBy(definition, it).orElse(CONTINUE) != FAIL)
         .sorted(Comparator.comparing(WorkflowStep::pointer))
         .limit(MAX_CHECKED_APPROVALS)
         .filter(

@@ -82,7 +82,15 @@ record BacklogFinder(Database database, EventSettings settings) {
       """;
 
   /** A change of a subscription, and the earlier events that it asks for. */
-  record Request(Subscription subscription, EventBacklog backlog) {}
+  record Request(Subscription subscription, EventBacklog backlog) {
+    /** Returns the run from whose trigger the events count. */
+    private Optional<RunId> triggered() {
+      RunId own = subscription.run();
+      return backlog.isExact()
+          ? Optional.empty()
+          : Optional.of(new RunId(own.tenant(), backlog.root().orElse(own.id())));
+    }
+  }
 
   private record Shape(String tenant, String type, String hash, List<String> extractors) {}
 
@@ -119,18 +127,20 @@ record BacklogFinder(Database database, EventSettings settings) {
     }
     List<Subscription> subscriptions = requests.stream().map(Request::subscription).toList();
     var tenants = subscriptions.stream().map(it -> it.run().tenant()).toList();
+    Set<RunId> triggered =
+        requests.stream().flatMap(it -> it.triggered().stream()).collect(Collectors.toSet());
     Map<RunId, Origin> triggers = new HashMap<>();
     long upTo =
         database.callBlocking(
             connection -> {
-              triggers.putAll(findTriggers(connection, lookingBack));
+              triggers.putAll(findTriggers(connection, triggered));
               return EventInbox.awaitPublications(connection, tenants.stream());
             });
     List<Lookup> lookups = new ArrayList<>();
     Map<Shape, Instant> shapes = new HashMap<>();
     for (Request request : requests) {
       Origin start = new Origin(request.backlog.since(), Long.MAX_VALUE);
-      Origin trigger = triggers.getOrDefault(request.subscription.run(), start);
+      Origin trigger = request.triggered().map(triggers::get).orElse(start);
       Origin origin = new Origin(Comparators.min(trigger.at, start.at), trigger.ordinal);
       for (EventFilter filter : request.backlog.filters()) {
         var lookup =

@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
 import io.signalbox.jq.Expressions;
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.EventCorrelation;
 import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.runtime.catalog.DefinitionCache;
 import io.signalbox.runtime.event.EventInbox.EventKey;
@@ -19,11 +21,13 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -276,30 +280,60 @@ record InboxSweeper(Database database, DefinitionCache definitions, EventSetting
         "select distinct on (digest) * from %s where tenant = ? order by digest, since"
             .formatted(OPEN_RUNS);
     return database.callBlocking(it -> Sql.query(it, sql, OpenRun::read, tenant)).stream()
-        .flatMap(run -> filtersOf(tenant, run.digest).stream().map(it -> new Candidate(run, it)))
+        .flatMap(
+            run ->
+                filtersOf(tenant, run.digest, new HashSet<>()).stream()
+                    .map(it -> new Candidate(run, it)))
         .toList();
   }
 
-  private List<EventFilter> filtersOf(String tenant, String digest) {
+  /**
+   * Returns the filters whose earlier events a run can get. With the safe defaults, these include
+   * those of its loops and of the children that it names.
+   */
+  private List<EventFilter> filtersOf(String tenant, String digest, Set<String> seen) {
     try {
       WorkflowDefinition definition =
           definitions.byDigest(tenant, digest).toCompletableFuture().join();
-      return definition.steps().values().stream()
-          .flatMap(
-              it ->
-                  it.task() instanceof WorkflowTask.Listen listen
-                      ? Stream.concat(Stream.of(listen.to()), listen.to().untilHeard().stream())
-                      : Stream.empty())
-          .flatMap(it -> it.filters().stream())
-          .filter(it -> it.correlate().isPresent() || it.with().containsKey("subject"))
-          .map(InboxSweeper::withoutRunValues)
-          .toList();
+      List<EventFilter> filters = new ArrayList<>();
+      for (WorkflowStep step : definition.steps().values()) {
+        if (step.task() instanceof WorkflowTask.Listen listen) {
+          boolean repeats = definition.hasSafeDefaults() && isInLoop(definition, step);
+          Stream.concat(Stream.of(listen.to()), listen.to().untilHeard().stream())
+              .flatMap(it -> it.filters().stream())
+              .filter(
+                  it -> repeats || it.correlate().isPresent() || it.with().containsKey("subject"))
+              .forEach(it -> filters.add(withoutRunValues(it)));
+        } else if (definition.hasSafeDefaults()
+            && step.task() instanceof WorkflowTask.Call(CallKind kind, JsonNode with)
+            && kind == CallKind.WORKFLOW) {
+          definitions
+              .resolve(
+                  tenant,
+                  with.path("namespace").asText(),
+                  with.path("name").asText(),
+                  with.path("version").asText())
+              .toCompletableFuture()
+              .join()
+              .filter(it -> seen.add(it.digest()))
+              .ifPresent(it -> filters.addAll(filtersOf(tenant, it.digest(), seen)));
+        }
+      }
+      return filters;
     } catch (CompletionException e) {
       if (e.getCause() instanceof NoSuchElementException) {
         return List.of(); // A run without its definition cannot listen.
       }
       throw e;
     }
+  }
+
+  private static boolean isInLoop(WorkflowDefinition definition, WorkflowStep step) {
+    return definition.steps().values().stream()
+        .anyMatch(
+            it ->
+                it.task() instanceof WorkflowTask.For
+                    && step.pointer().startsWith(it.pointer() + "/"));
   }
 
   private static EventFilter withoutRunValues(EventFilter filter) {

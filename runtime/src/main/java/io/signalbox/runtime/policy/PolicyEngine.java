@@ -42,6 +42,7 @@ public final class PolicyEngine {
           new QuarantineCheck(),
           new CallerPermissionCheck(),
           new ReservationCheck(),
+          new GuardedToolCheck(),
           new TaintCheck(),
           new ChangedEffectCheck(),
           new ActionIdentityCheck(),
@@ -60,7 +61,7 @@ public final class PolicyEngine {
 
   /** A task's own request or process has no definition, and acts with the rights of its author. */
   private static final List<PolicyCheck> TASK_CHECKS =
-      List.of(new ToolVisibilityCheck(), new PolicyRulesCheck());
+      List.of(new ToolVisibilityCheck(), new GuardedToolCheck(), new PolicyRulesCheck());
 
   private static final List<PolicyCheck> FACT_CHECKS =
       List.of(new FactToolCheck(), new QuarantineCheck(), new ReservationCheck());

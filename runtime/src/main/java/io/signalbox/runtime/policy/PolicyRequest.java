@@ -109,7 +109,14 @@ public record PolicyRequest(
   /** Returns a copy in which the call is made for another caller than the run's starter. */
   public PolicyRequest withCaller(Caller caller) {
     Run other =
-        new Run(run.id(), run.workflow(), caller, run.labels(), run.usage(), run.ancestors());
+        new Run(
+            run.id(),
+            run.workflow(),
+            caller,
+            run.labels(),
+            run.usage(),
+            run.ancestors(),
+            run.predatesSafeDefaults());
     return copy(it -> it.run = other);
   }
 
@@ -163,6 +170,7 @@ public record PolicyRequest(
    *
    * @param usage the run's consumption so far
    * @param ancestors the other namespaces of the runs above it, whose restrictions apply too
+   * @param predatesSafeDefaults whether it started without the safe defaults
    */
   public record Run(
       String id,
@@ -170,7 +178,8 @@ public record PolicyRequest(
       Caller startedBy,
       Map<String, String> labels,
       Usage usage,
-      List<String> ancestors) {
+      List<String> ancestors,
+      boolean predatesSafeDefaults) {
     public Run {
       labels = Map.copyOf(labels);
       ancestors = List.copyOf(ancestors);
@@ -183,7 +192,12 @@ public record PolicyRequest(
         Caller startedBy,
         Map<String, String> labels,
         Usage usage) {
-      this(id, workflow, startedBy, labels, usage, List.of());
+      this(id, workflow, startedBy, labels, usage, List.of(), false);
+    }
+
+    /** Returns a copy for a run that did or did not start without the safe defaults. */
+    public Run predating(boolean predates) {
+      return new Run(id, workflow, startedBy, labels, usage, ancestors, predates);
     }
 
     /**
@@ -200,7 +214,7 @@ public record PolicyRequest(
               .filter(it -> !it.equals(workflow.namespace()))
               .distinct()
               .toList();
-      return new Run(id, workflow, startedBy, labels, usage, others);
+      return new Run(id, workflow, startedBy, labels, usage, others, predatesSafeDefaults);
     }
   }
 

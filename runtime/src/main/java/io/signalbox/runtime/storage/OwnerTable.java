@@ -77,8 +77,8 @@ public record OwnerTable(Connection connection, String tenant) {
   /** Reads the owners of agents and crews as this transaction sees them, if teams are separated. */
   public DefinitionOwners readIfSeparated() throws SQLException {
     String sql =
-        "select body ->> 'separated' as separated from resource where tenant = ? and kind = ? order by ordinal desc limit 1";
-    Sql.RowMapper<Boolean> mapper = row -> "true".equals(row.getString("separated"));
+        "select body ->> 'separated' = 'true' or body ->> 'defaults' is not null as separated from resource where tenant = ? and kind = ? order by ordinal desc limit 1";
+    Sql.RowMapper<Boolean> mapper = row -> row.getBoolean("separated");
     boolean isSeparated =
         Sql.query(connection, sql, mapper, tenant, AccessSettings.KIND).contains(true);
     return isSeparated

@@ -118,6 +118,11 @@ public record PostgresViews(
   }
 
   @Override
+  public CompletionStage<Optional<String>> findUnknownWrite(RunId run) {
+    return query(run.tenant(), it -> new UnknownWriteFinder(it, keys).find(run));
+  }
+
+  @Override
   public CompletionStage<Changed> listChanges(Principal by, Optional<String> after) {
     return query(by.tenant(), it -> ChangeFeed.since(it, by, after));
   }

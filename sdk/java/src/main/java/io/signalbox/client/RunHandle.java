@@ -139,6 +139,11 @@ public final class RunHandle {
     return transport.post(path + "/retry", Map.of(), State.class);
   }
 
+  /** Like {@link #retry}, and confirms that the writes whose outcome is unknown had no effect. */
+  public State retryResendingUnknown() {
+    return transport.post(path + "/retry", Map.of("resendUnknown", true), State.class);
+  }
+
   /**
    * Settles a call whose outcome is unknown as succeeded with a result, as failed, or with retry.
    */

@@ -8,8 +8,10 @@ import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.Paging;
+import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.Urgency;
+import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessLevel;
@@ -63,7 +65,7 @@ public record AccessSettingsRoutes(ModuleClients modules, AuditArchive audit, In
 
   private CompletionStage<ApiResponse> get(ApiCall call) {
     return MemberDefaultNotice.loadRoles(modules, call)
-        .thenApply(roles -> ApiResponse.ok(toJson(AccessSettings.of(roles))));
+        .thenApply(roles -> ApiResponse.ok(toJson(roles.settings())));
   }
 
   private ApiResponse put(ApiCall call) {
@@ -73,24 +75,55 @@ public record AccessSettingsRoutes(ModuleClients modules, AuditArchive audit, In
       fields.addError("separation", "must be teams or off");
     }
     Optional<JsonNode> memberDefault = fields.any("memberDefault");
-    if (!memberDefault.map(JsonNode::isBoolean).orElse(separation.isPresent())) {
+    Optional<String> defaults = fields.text("defaults");
+    fields.choice(
+        "defaults", List.of(AccessSettings.RELEASED_DEFAULTS, AccessSettings.SAFE_DEFAULTS));
+    if (!memberDefault
+        .map(JsonNode::isBoolean)
+        .orElse(separation.isPresent() || defaults.isPresent())) {
       fields.addError("memberDefault", "must be true or false");
     }
     fields.validate();
-    if (separation.isPresent()) {
+    if (separation.isPresent() || defaults.isPresent()) {
       QueryParameters.requireOnly(call, "dryRun");
     }
     TenantRoles roles = Blocking.await(MemberDefaultNotice.loadRoles(modules, call));
-    // An absent field keeps its value, so a request of a released program never changes separation.
     AccessSettings settings =
-        new AccessSettings(
-            memberDefault.map(JsonNode::booleanValue).orElse(roles.memberDefault()),
-            separation.map(TEAMS::equals).orElse(roles.teams().separated()));
+        change(
+            roles.settings(),
+            memberDefault.map(JsonNode::booleanValue),
+            separation.map(TEAMS::equals),
+            defaults);
     if (QueryParameters.flag(call, "dryRun")) {
       ObjectNode losses = preview(call, roles, settings);
       return ApiResponse.ok(toJson(settings).<ObjectNode>setAll(losses));
     }
+    if (settings.defaults().isPresent()) {
+      new ResourceContext(call, modules).formatLevel().require(12, "The field defaults");
+    }
     return Blocking.await(store(call, settings));
+  }
+
+  /**
+   * An absent field keeps its value, so a request of a released program changes only what it knows.
+   */
+  private static AccessSettings change(
+      AccessSettings stored,
+      Optional<Boolean> memberDefault,
+      Optional<Boolean> separated,
+      Optional<String> defaults) {
+    Optional<String> safe =
+        defaults.or(stored::defaults).filter(AccessSettings.SAFE_DEFAULTS::equals);
+    if (safe.isEmpty()) {
+      return new AccessSettings(
+          memberDefault.orElse(stored.memberDefault()), separated.orElse(stored.separated()), safe);
+    }
+    if (memberDefault.orElse(false) || !separated.orElse(true)) {
+      throw ProblemException.conflict(
+          "The safe defaults keep teams separated and the member default off. To change either, first undo them with `signalbox server defaults 0.6`.");
+    }
+    // The tenant's own choices stay stored, so that undoing the step restores them.
+    return new AccessSettings(stored.memberDefault(), stored.separated(), safe);
   }
 
   /** Returns the value of the field {@code separation}. */
@@ -99,9 +132,12 @@ public record AccessSettingsRoutes(ModuleClients modules, AuditArchive audit, In
   }
 
   private static ObjectNode toJson(AccessSettings settings) {
-    return Json.object()
-        .put("memberDefault", settings.memberDefault())
-        .put("separation", separationName(settings.separated()));
+    ObjectNode json =
+        Json.object()
+            .put("memberDefault", settings.effective().memberDefault())
+            .put("separation", separationName(settings.effective().separated()));
+    settings.defaults().ifPresent(it -> json.put("defaults", it));
+    return json;
   }
 
   private CompletionStage<ApiResponse> store(ApiCall call, AccessSettings settings) {
@@ -119,10 +155,16 @@ public record AccessSettingsRoutes(ModuleClients modules, AuditArchive audit, In
     Map<String, List<AuditActivity>> byActor =
         all.stream().collect(Collectors.groupingBy(AuditActivity::actor));
     DefinitionOwners owners = Blocking.await(modules.owners(call));
-    TenantRoles before = current.under(AccessSettings.of(current), owners::grantsOf);
+    TenantRoles before = current.under(current.settings(), owners::grantsOf);
     TenantRoles after = current.under(settings, owners::grantsOf);
     ObjectNode result = Json.object();
     ArrayNode keys = result.putArray("keys");
+    boolean takesStep = after.hasSafeDefaults() && !before.hasSafeDefaults();
+    if (takesStep) {
+      result.set(
+          "definitions",
+          Json.tree(Blocking.await(modules.catalog().previewSafeDefaults(call.tenant()))));
+    }
     var pages = Paging.pages(it -> listKeys(call, it), ApiKey.Page::nextCursor);
     for (ApiKey key : pages.flatMap(it -> it.items().stream()).toList()) {
       Principal now = holderOf(call, key, before);
@@ -130,10 +172,18 @@ public record AccessSettingsRoutes(ModuleClients modules, AuditArchive audit, In
       var accesses = byActor.getOrDefault(key.principal(), List.of()).stream();
       var lost = accesses.filter(it -> allows(now, it, owners) && !allows(then, it, owners));
       List<String> losses = lost.map(AccessSettingsRoutes::describe).distinct().toList();
-      if (!losses.isEmpty()) {
+      boolean losesAll =
+          takesStep
+              && before.appliesMemberDefault(now.roles())
+              && after.rights(then.roles()).simplified().isEmpty();
+      if (!losses.isEmpty() || losesAll) {
         ObjectNode item = keys.addObject().put("id", key.id()).put("principal", key.principal());
         key.label().name().ifPresent(it -> item.put("name", it));
-        item.put("reason", summarize(losses));
+        item.put(
+            "reason",
+            losses.isEmpty()
+                ? "It has its permissions only by default. Put its holder into a team, or give it a role."
+                : summarize(losses));
       }
     }
 
@@ -141,6 +191,9 @@ public record AccessSettingsRoutes(ModuleClients modules, AuditArchive audit, In
         "notice",
         "Nothing was changed. The list is based on the calls and changes of the last 30 days in the audit log."
             + " The log does not record reading, so a key that reads the content or spending of others can lose access without being listed."
+            + (takesStep
+                ? " An address or a name that a workflow computes is checked only when the call is made."
+                : "")
             + (all.size() < MAX_ACTIVITIES
                 ? ""
                 : " The log has too many different requests, so only some principals were checked."));

@@ -105,6 +105,17 @@ public final class ApiKeyRoutes {
       fields.addError("team", "must be a team that GET /v1/teams lists");
       fields.validate();
     }
+    Optional<String> unknownTeam =
+        TeamNames.of(principal)
+            .filter(
+                it -> principal.contains("/") && !tenantRoles.teams().defined().containsKey(it));
+    if (tenantRoles.hasSafeDefaults() && unknownTeam.isPresent()) {
+      fields.addError(
+          "principal",
+          "names the team '%s', which is not defined; correct the name, or create the team first"
+              .formatted(unknownTeam.get()));
+      fields.validate();
+    }
     Optional<Set<Grant>> limit = byLead ? withinOwnScopes(call, scopes) : scopes;
     var request = new ApiKey.Request(principal, roles, limit, expires, label, Optional.empty());
     return secretHash.isPresent()

@@ -103,6 +103,7 @@ public record PeopleRoutes(ModuleClients modules, PersonDirectory people) {
       ended.addAll(
           people.offboard(call.tenant(), other, call.caller().id(), reason, pauses).ended());
     }
+    awaitSafeDefaults(call);
     ObjectNode json = toJson(call, result.person(), teams);
     if (!others.isEmpty()) {
       json.put(
@@ -117,8 +118,16 @@ public record PeopleRoutes(ModuleClients modules, PersonDirectory people) {
     String id = personId(call);
     JsonFieldReader.of(call.jsonOrEmpty()).validate();
 
-    return ApiResponse.ok(
-        toJson(call, people.enable(call.tenant(), id, call.caller().id()), teams(call)));
+    Person person = people.enable(call.tenant(), id, call.caller().id());
+    awaitSafeDefaults(call);
+    return ApiResponse.ok(toJson(call, person, teams(call)));
+  }
+
+  /** With the safe defaults, runs must know who is offboarded before the change is acknowledged. */
+  private void awaitSafeDefaults(ApiCall call) {
+    if (Blocking.await(modules.catalog().urgent().roles(call.tenant())).hasSafeDefaults()) {
+      Blocking.await(modules.catalog().urgent().reload(call.tenant()));
+    }
   }
 
   private ApiResponse adopt(ApiCall call) {
@@ -134,7 +143,17 @@ public record PeopleRoutes(ModuleClients modules, PersonDirectory people) {
               .formatted(id));
     }
     String adopter = by.caller().peopleNames().stream().findFirst().orElse(by.id());
-    people.adoptSchedule(call.tenant(), id, adopter);
+    boolean hasSchedule = people.adoptSchedule(call.tenant(), id, adopter);
+    boolean isAdoptable =
+        hasSchedule
+            || Blocking.await(MemberDefaultNotice.loadRoles(modules, call)).hasSafeDefaults();
+    if (!isAdoptable
+        || !Blocking.await(
+            modules.catalog().workflows().adopt(by, call.path("namespace"), call.path("name")))) {
+      throw ProblemException.notFound(
+          "The workflow %s has no schedule. GET /v1/schedules lists those that have one."
+              .formatted(id));
+    }
     return ApiResponse.ok(Json.object().put("id", id).put("runsFor", adopter));
   }
 

@@ -31,6 +31,7 @@ import io.signalbox.protocol.mcp.McpToolRule;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.support.json.Slip;
 import io.signalbox.protocol.tool.ActionDeclaration;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolRisk;
@@ -54,6 +55,8 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
   private static final List<String> RISKS = List.of("read", "write", "destructive");
   private static final List<String> POLICIES = List.of("ask", "idempotent", "fail");
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
+  private static final String UNKNOWN_TOOL =
+      "names no known tool; use the server's own name, without the prefix";
   private static final List<String> STATUS_FIELDS =
       List.of("health", "trouble", "since", "seenAt", "offered", "changes", "leftOut");
   private static final Set<String> CREDENTIAL_HEADERS =
@@ -99,6 +102,24 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
     McpServerCatalog asAuthor = context.modules().catalogFor(context.call()).mcpServers();
     McpServerStatus stored = join(asAuthor.put(context.tenant(), server));
     return new Catalog.Saved(toResource(stored, mayReview(context)), false);
+  }
+
+  /** The tools of a server at a new address are not known yet. */
+  @Override
+  public List<Slip> findSlips(
+      ResourceContext context, String name, McpServerDefinition server, JsonNode definition) {
+    Stream<Slip> unmatched =
+        join(servers(context).list(context.tenant(), Optional.empty())).stream()
+            .filter(
+                it -> it.server().name().equals(name) && it.server().reach().equals(server.reach()))
+            .flatMap(it -> it.unmatchedSafeguardsOf(server).stream())
+            .map(
+                it ->
+                    new Slip(
+                        JsonPointer.compile("/tools").appendProperty(it).toString(),
+                        UNKNOWN_TOOL,
+                        true));
+    return Stream.concat(unmatched, findDropped(context, name, definition).stream()).toList();
   }
 
   @Override
@@ -265,8 +286,8 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
     JsonNode known = status.accepted().orElseGet(Json::object);
     String prefix = status.server().name() + ".";
     if (known.isEmpty() ? tool.startsWith(prefix) : !known.has("tools/" + tool)) {
-      String message = "names no known tool; use the server's own name, without the prefix";
-      json.withArray("warnings").add(Json.tree(new ValidationError(at.toString(), message)));
+
+      json.withArray("warnings").add(Json.tree(new ValidationError(at.toString(), UNKNOWN_TOOL)));
     }
     ActionDeclaration.addWarnings(json, at, known.path("tools/" + tool).path("inputSchema"));
   }

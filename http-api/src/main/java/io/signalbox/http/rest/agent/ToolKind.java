@@ -22,6 +22,7 @@ import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.support.json.Slip;
 import io.signalbox.protocol.tool.ActionDeclaration;
 import io.signalbox.protocol.tool.CredentialPlacement;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
@@ -37,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Tools. A response also tells whether a tool needs approval and which credentials it lacks. */
 public record ToolKind(
@@ -127,7 +129,9 @@ public record ToolKind(
             "does not share the identity of the tool %s, which calls the same address; if both have the same effect, give them an action.identity and the same action.name"
                 ::formatted)
         .ifPresent(
-            it -> body.putArray("warnings").add(Json.tree(new ValidationError("/action", it))));
+            it ->
+                body.withArrayProperty("warnings")
+                    .add(Json.tree(new ValidationError("/action", it))));
     return new Catalog.Saved(saved.resource().withBody(body), saved.created());
   }
 
@@ -161,6 +165,12 @@ public record ToolKind(
   }
 
   @Override
+  public List<Slip> findSlips(
+      ResourceContext context, String name, ToolDefinition tool, JsonNode definition) {
+    return findDropped(context, name, definition);
+  }
+
+  @Override
   public ToolDefinition parse(String name, JsonFieldReader fields) {
     return read(name, fields);
   }
@@ -183,7 +193,7 @@ public record ToolKind(
     List<String> approvers = fields.texts("approvers");
     Optional<ApprovalPolicy> approval = ApprovalPolicyParser.parse(fields, approvers);
     Optional<JsonNode> config = fields.object("config");
-    JsonFieldReader configFields = fields.openObject("config");
+    JsonFieldReader configFields = fields.lenientObject("config");
     boolean isPersonal = config.filter(it -> it.path("authentication").has("user")).isPresent();
     if (config.filter(it -> it.hasNonNull("authentication") || it.hasNonNull("tls")).isPresent()) {
       UserAuthenticationCheck.validateTool(fields, kind, config.orElseThrow());
@@ -198,8 +208,17 @@ public record ToolKind(
     if (kind.equals("sql")) {
       configFields.requiredText("datasource");
       configFields.requiredText("query");
+      configFields.any("rowLimit");
     } else {
       configFields.requiredText("url");
+      Stream.of("authentication", "tls").forEach(configFields::any);
+    }
+    if (kind.equals("http")) {
+      Stream.of("method", "output", "idempotencyHeader").forEach(configFields::any);
+      configFields.templates("headers", "query", "body");
+      if (configFields.any("probe").filter(JsonNode::isObject).isPresent()) {
+        configFields.lenientObject("probe").any("url");
+      }
     }
     if (onUnknownOutcome == OnUnknownOutcome.PROBE) {
       validateProbe(fields, configFields, kind);

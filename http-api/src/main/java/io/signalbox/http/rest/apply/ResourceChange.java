@@ -4,11 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.http.rest.reference.ReferenceChecker;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.support.json.Slip;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -52,6 +56,30 @@ record ResourceChange(
   /** Returns the id under which references name the resource. */
   ResourceId id() {
     return new ResourceId(kind, name);
+  }
+
+  /**
+   * Refuses a rule that names what neither the gateway nor the files have. Any other rule is still
+   * written before its tools, so that they are never without it.
+   */
+  ResourceChange underSafeDefaults(List<ValidationError> findings) {
+    if (!ReferenceChecker.RULE_KINDS.contains(kind) || action == Action.DELETE) {
+      return this;
+    }
+    try {
+      Slip.refuse(ReferenceChecker.slipsOf(kind, after.orElseThrow(), findings, false));
+    } catch (RefusalException refusal) {
+      return new ResourceChange(
+          kind, name, action, before, after, List.of(), warnings, Optional.of(toProblem(refusal)));
+    }
+    var early =
+        requests.stream()
+            .map(
+                it ->
+                    new InternalApi.Target(
+                        it.method(), it.segments(), Map.of(ReferenceChecker.ALLOW_MISSING, "true")))
+            .toList();
+    return new ResourceChange(kind, name, action, before, after, early, warnings, problem);
   }
 
   ObjectNode toJson(List<ValidationError> unknownReferences) {

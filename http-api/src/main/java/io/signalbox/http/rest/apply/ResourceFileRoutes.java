@@ -15,6 +15,7 @@ import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.Urgency;
 import io.signalbox.http.rest.owner.OwnershipJson;
 import io.signalbox.http.rest.reference.ReferenceChecker;
+import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceScopeGuard;
@@ -177,6 +178,9 @@ public final class ResourceFileRoutes {
     changes.addAll(deletions.changes());
 
     Map<ResourceId, List<ValidationError>> warnings = findUnknownReferences(call, changes);
+    if (new ResourceContext(call, modules).hasSafeDefaults()) {
+      changes.replaceAll(it -> it.underSafeDefaults(warnings.getOrDefault(it.id(), List.of())));
+    }
     ObjectNode response = Json.object();
     response.put("valid", changes.stream().allMatch(it -> it.problem().isEmpty()));
     ArrayNode items = response.putArray("changes");

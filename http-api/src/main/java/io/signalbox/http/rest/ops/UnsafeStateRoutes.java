@@ -14,6 +14,7 @@ import io.signalbox.protocol.access.Person;
 import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.access.TeamNames;
 import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.catalog.CredentialUse;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -41,7 +42,16 @@ public record UnsafeStateRoutes(
 
   private ApiResponse list(ApiCall call) {
     List<UnsafeState> states = new ArrayList<>();
-    Teams teams = Blocking.await(modules.catalog().roles(call.tenant())).teams();
+    TenantRoles roles = Blocking.await(modules.catalog().roles(call.tenant()));
+    if (!roles.hasSafeDefaults()) {
+      states.add(
+          UnsafeState.of(
+              "safe_defaults_off",
+              "The safe defaults are off, so the gateway behaves as release 0.6 did. For example, a member can copy a tool without its approvers, and a leaver's grant keeps paying.",
+              "Run `signalbox server defaults 0.7`, which first shows what would stop working.",
+              List.of()));
+    }
+    Teams teams = roles.teams();
     if (!teams.separated() && (!teams.defined().isEmpty() || hasKeysOfSeveralTeams(call))) {
       states.add(
           UnsafeState.of(

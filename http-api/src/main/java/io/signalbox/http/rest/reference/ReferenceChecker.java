@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Suppliers;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.Paging;
+import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
@@ -16,6 +17,7 @@ import io.signalbox.protocol.access.Person;
 import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.memory.KnowledgeDirectory;
 import io.signalbox.protocol.policy.PolicyLinter;
@@ -26,6 +28,7 @@ import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.reference.ResourceReference;
 import io.signalbox.protocol.reference.UnknownReferenceFinder;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.json.Slip;
 import io.signalbox.protocol.support.schema.SchemaLinter;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -52,6 +55,11 @@ public record ReferenceChecker(
     ReferenceVisibility visibility,
     PolicyLinter linter,
     InstantSource clock) {
+  /** The query parameter with which a rule may name tools and agents that do not exist yet. */
+  public static final String ALLOW_MISSING = "allowMissing";
+
+  /** The kinds that restrict the calls which they name. */
+  public static final Set<String> RULE_KINDS = Set.of("policy", "taint-rule", ResourceId.GUARDRAIL);
 
   /**
    * Returns the warnings that these definitions would get if all of them were stored.
@@ -74,17 +82,54 @@ public record ReferenceChecker(
             .toList();
     UnknownReferenceFinder finder = finder(call, graph, given.keySet(), prefixes);
     Map<ResourceId, List<ValidationError>> warnings = new HashMap<>();
-    given.forEach((id, body) -> warnings.put(id, withContentWarnings(finder.find(id), id, body)));
+    given.forEach(
+        (id, body) ->
+            warnings.put(id, withContentWarnings(call, finder.find(id), id, body, given)));
     return warnings;
   }
 
   /** Adds the warnings about a policy's conditions and about the schemas of replies. */
   List<ValidationError> withContentWarnings(
-      List<ValidationError> warnings, ResourceId id, JsonNode body) {
+      ApiCall call,
+      List<ValidationError> warnings,
+      ResourceId id,
+      JsonNode body,
+      Map<ResourceId, JsonNode> given) {
     boolean isPolicy = id.kind().equals("policy");
     List<ValidationError> own =
-        isPolicy ? linter.findWarnings(body) : OutputSchemaWarnings.find(id.kind(), body);
+        isPolicy
+            ? linter.findWarnings(body, it -> findSchema(call, it, given))
+            : OutputSchemaWarnings.find(id.kind(), body);
     return Stream.concat(withoutRepeats(warnings), own.stream()).toList();
+  }
+
+  private JsonNode findSchema(ApiCall call, String tool, Map<ResourceId, JsonNode> given) {
+    var tools = new NamedResourceHandler(modules, ResourceId.TOOL);
+    return Optional.ofNullable(given.get(new ResourceId(ResourceId.TOOL, tool)))
+        .or(() -> Blocking.await(tools.findIfExists(call, tool)).map(CatalogResource::body))
+        .orElseGet(Json::object)
+        .path("parameters");
+  }
+
+  /**
+   * Returns those of a resource's warnings that leave a call without its protection. A pattern may
+   * be meant for future tools, so it keeps its warning.
+   *
+   * @param allowsMissing whether the caller will store the named tools and agents later
+   */
+  public static List<Slip> slipsOf(
+      String kind, JsonNode body, List<ValidationError> warnings, boolean allowsMissing) {
+    return warnings.stream()
+        .filter(it -> RULE_KINDS.contains(kind))
+        .filter(
+            it ->
+                it.pointer().matches("/rules/\\d+/when|/facts/\\w+/arguments/.*")
+                    || (!allowsMissing
+                        && it.pointer()
+                            .matches("(/rules/\\d+)?/(tools|agents)/\\d+|/facts/\\w+/tool")
+                        && !body.at(it.pointer()).asText().contains("*")))
+        .map(Slip::of)
+        .toList();
   }
 
   /** One missing resource has one remedy, so only its first use gets the warning. */

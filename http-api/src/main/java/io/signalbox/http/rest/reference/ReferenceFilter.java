@@ -9,12 +9,14 @@ import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.runs.WorkflowWarnings;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.support.json.Slip;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +56,8 @@ public record ReferenceFilter(ReferenceChecker checker) {
     return switch (endpoint.method()) {
       case "PUT", "POST" ->
           (isUsable || ReferenceRoutes.OTHER_KINDS.contains(kind))
-              ? amend(endpoint, (call, saved) -> addWarnings(call, kind, saved))
+              ? amend(
+                  refusingSlips(endpoint, kind), (call, saved) -> addWarnings(call, kind, saved))
               : endpoint;
       case "DELETE" ->
           isUsable
@@ -62,6 +65,25 @@ public record ReferenceFilter(ReferenceChecker checker) {
               : endpoint;
       default -> endpoint;
     };
+  }
+
+  /** With the safe defaults, a rule that would miss its calls is refused before it is stored. */
+  private HttpEndpoint refusingSlips(HttpEndpoint endpoint, String kind) {
+    if (!endpoint.method().equals("PUT") || !ReferenceChecker.RULE_KINDS.contains(kind)) {
+      return endpoint;
+    }
+    return endpoint.withHandler(
+        HttpEndpoint.blocking(
+            call -> {
+              if (new ResourceContext(call, checker.modules()).hasSafeDefaults()) {
+                var id = new ResourceId(kind, call.path("name"));
+                var warnings =
+                    checker.check(call, Map.of(id, call.json())).getOrDefault(id, List.of());
+                boolean allowsMissing = QueryParameters.flag(call, ReferenceChecker.ALLOW_MISSING);
+                Slip.refuse(ReferenceChecker.slipsOf(kind, call.json(), warnings, allowsMissing));
+              }
+              return join(endpoint.handler().handle(call));
+            }));
   }
 
   /** Returns the endpoint itself, unless it answers with a draft, which then gets its warnings. */
@@ -100,7 +122,9 @@ public record ReferenceFilter(ReferenceChecker checker) {
           default -> new ResourceId(kind, call.path("name"));
         };
     addWarnings(
-        saved, id, () -> checker.withContentWarnings(checker.checkSaved(call, id), id, saved));
+        saved,
+        id,
+        () -> checker.withContentWarnings(call, checker.checkSaved(call, id), id, saved, Map.of()));
   }
 
   private static void addWarnings(

@@ -38,6 +38,11 @@ public record ResourceContext(ApiCall call, ModuleClients modules) {
     }
   }
 
+  /** Returns whether the tenant has turned on the safe defaults. */
+  public boolean hasSafeDefaults() {
+    return join(modules.catalog().roles(tenant())).hasSafeDefaults();
+  }
+
   public FormatLevel formatLevel() {
     return FormatLevel.of(modules.quotas().system());
   }

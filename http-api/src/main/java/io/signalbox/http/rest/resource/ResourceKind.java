@@ -14,6 +14,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.support.json.Slip;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -58,6 +59,22 @@ public interface ResourceKind<T> {
    * of parsing, so an invalid field has its fallback value here.
    */
   default void validate(T resource, JsonFieldReader fields) {}
+
+  /**
+   * Returns the slips that only other resources or the stored version reveal. Unknown and misplaced
+   * fields are found for every kind.
+   */
+  default List<Slip> findSlips(
+      ResourceContext context, String name, T resource, JsonNode definition) {
+    return List.of();
+  }
+
+  /** Returns the safeguards of tools that the stored version has and the definition lacks. */
+  default List<Slip> findDropped(ResourceContext context, String name, JsonNode definition) {
+    return findIfExists(context, name)
+        .map(it -> Slip.findDropped(it.body(), definition))
+        .orElse(List.of());
+  }
 
   /**
    * Refuses a body with a credential in plain text, and puts the stored values in place of masked

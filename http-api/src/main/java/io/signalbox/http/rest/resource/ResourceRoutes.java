@@ -16,9 +16,12 @@ import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.core.Urgency;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.support.json.Slip;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -124,17 +127,38 @@ public record ResourceRoutes<T>(ResourceKind<T> kind, ModuleClients modules) {
     if (kind.hasConfidentialBody()) {
       requireWellFormed(call);
     }
-    return toResponse(save(call, name, call.json()));
+    List<Slip> slips = new ArrayList<>();
+    ApiResponse response = toResponse(save(call, name, call.json(), slips));
+    response
+        .objectBody()
+        .ifPresent(
+            body ->
+                slips.stream()
+                    .map(it -> Json.tree(it.toError()))
+                    .filter(it -> body.path("warnings").valueStream().noneMatch(it::equals))
+                    .forEach(it -> body.withArrayProperty("warnings").add(it)));
+    return response;
   }
 
   /** Checks a definition and its author as a PUT does, and stores it. It blocks. */
   public Catalog.Saved save(ApiCall call, String name, JsonNode definition) {
+    return save(call, name, definition, new ArrayList<>());
+  }
+
+  private Catalog.Saved save(ApiCall call, String name, JsonNode definition, List<Slip> slips) {
     ResourceContext context = context(call);
     JsonFieldReader fields = JsonFieldReader.of(kind.acceptCredentials(context, name, definition));
     NamedResourceHandler.validateCommonFields(fields, name);
     T resource = kind.parse(name, fields);
     kind.validate(resource, fields);
     fields.validate();
+    if (!kind.hasConfidentialBody()) {
+      slips.addAll(fields.findSlips());
+      slips.addAll(kind.findSlips(context, name, resource, definition));
+    }
+    if (!slips.isEmpty() && context.hasSafeDefaults()) {
+      Slip.refuse(slips);
+    }
     return kind.store(context, name, resource);
   }
 

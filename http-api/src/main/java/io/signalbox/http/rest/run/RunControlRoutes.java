@@ -20,8 +20,11 @@ import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +45,7 @@ public record RunControlRoutes(ModuleClients modules, AuditArchive audit, Action
         action("suspend", Urgency.URGENT, call -> controlWithReason(call, Verb.SUSPEND)),
         action("resume", Urgency.ORDINARY, call -> controlWithReason(call, Verb.RESUME)),
         action("cancel", Urgency.URGENT, call -> controlWithReason(call, Verb.CANCEL)),
-        action("retry", Urgency.ORDINARY, this::retry),
+        action("retry", Urgency.ORDINARY, HttpEndpoint.blocking(this::retry)),
         action("resolve", Urgency.ORDINARY, this::resolve),
         HttpEndpoint.delete("/v1/runs/{id}", Urgency.ORDINARY, this::delete)
             .requires("admin:run:write", OwnerRule.RUN_CONTROL));
@@ -55,22 +58,51 @@ public record RunControlRoutes(ModuleClients modules, AuditArchive audit, Action
 
   private CompletionStage<ApiResponse> controlWithReason(ApiCall call, Verb verb) {
     Optional<String> reason = JsonFieldReader.bind(call.jsonOrEmpty(), it -> it.text("reason"));
-    return control(call, verb, reason, Optional.empty());
-  }
-
-  private CompletionStage<ApiResponse> retry(ApiCall call) {
-    Optional<String> task = JsonFieldReader.bind(call.jsonOrEmpty(), it -> it.text("task"));
-    return control(call, Verb.RETRY, Optional.empty(), task);
-  }
-
-  private CompletionStage<ApiResponse> control(
-      ApiCall call, Verb verb, Optional<String> reason, Optional<String> task) {
     RunId run = RunIds.fromPathOrInvalid(call);
     return modules
         .runs()
         .ask(
-            run, replyTo -> new RunCommand.Control(verb, call.caller().id(), reason, task, replyTo))
+            run,
+            replyTo ->
+                new RunCommand.Control(verb, call.caller().id(), reason, Optional.empty(), replyTo))
         .thenApply(ApiResponse::accepted);
+  }
+
+  private ApiResponse retry(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
+    Optional<String> task = fields.text("task");
+    boolean resendsUnknown = fields.flag("resendUnknown", false);
+    fields.validate();
+    RunId run = RunIds.fromPathOrInvalid(call);
+    Optional<Instant> checked =
+        !resendsUnknown && join(modules.catalog().roles(call.tenant())).hasSafeDefaults()
+            ? requireNoUnknownWrite(run)
+            : Optional.empty();
+    String by = call.caller().id();
+    Function<ActorRef<RunReply>, RunCommand> retry =
+        to ->
+            new RunCommand.Control(
+                Verb.RETRY, by, Optional.empty(), task, Optional.empty(), 0, checked, to);
+    return ApiResponse.accepted(join(modules.runs().ask(run, retry)));
+  }
+
+  /**
+   * Returns the time of the fault that was checked, so that the run can refuse the retry of a later
+   * one.
+   */
+  private Optional<Instant> requireNoUnknownWrite(RunId run) {
+    RunView view = join(modules.runs().get(run));
+    Optional<String> task =
+        view.status() == RunStatus.FAULTED
+            ? join(modules.views().findUnknownWrite(run))
+            : Optional.empty();
+    if (task.isPresent()) {
+      throw ProblemException.conflict(
+              "The call of %s may have taken effect. Check that in the other system. If it had none, retry with resendUnknown (--resend-unknown)."
+                  .formatted(task.get()))
+          .withCode(ErrorCode.RESEND_UNCONFIRMED);
+    }
+    return Optional.of(view.endedAt().orElse(Instant.EPOCH));
   }
 
   /** Deletes an ended run. One row records who deleted it, and its ID cannot be reused. */

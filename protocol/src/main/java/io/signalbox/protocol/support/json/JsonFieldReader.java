@@ -13,12 +13,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Reads a JSON object field by field and then reports all validation errors at once: missing
@@ -32,6 +34,15 @@ public final class JsonFieldReader {
   private final List<ValidationError> errors;
   private final List<JsonFieldReader> nested = new ArrayList<>();
   private final Set<String> knownFields = new HashSet<>();
+  private final List<JsonFieldReader> lenient = new ArrayList<>();
+
+  /** The fields whose values were read as a whole, and so may hold anything. */
+  private final Set<String> freeForm = new LinkedHashSet<>();
+
+  private final Set<String> sent = new HashSet<>();
+
+  /** The fields that have readers of their own, or that are ignored. */
+  private final Set<String> structured = new HashSet<>();
 
   private JsonFieldReader(JsonNode node, String basePointer, List<ValidationError> errors) {
     this.node = node;
@@ -79,6 +90,41 @@ public final class JsonFieldReader {
     nested.forEach(JsonFieldReader::reportUnknownFields);
   }
 
+  /**
+   * Returns the unknown fields of lenient objects, and the safeguards inside values that take any
+   * fields.
+   */
+  public List<Slip> findSlips() {
+    List<Slip> slips = new ArrayList<>();
+    freeForm.stream()
+        .filter(it -> !structured.contains(it))
+        .forEach(
+            it -> slips.addAll(Slip.findMisplaced(pointer(it), node.path(it), sent.contains(it))));
+    for (JsonFieldReader object : lenient) {
+      object
+          .node
+          .propertyStream()
+          .map(Map.Entry::getKey)
+          .filter(it -> !object.knownFields.contains(it))
+          .forEach(
+              it ->
+                  slips.add(
+                      new Slip(
+                          object.pointer(it),
+                          "is not a known field and has no effect; check the spelling and the indentation of "
+                              + it,
+                          true)));
+    }
+    Stream.concat(nested.stream(), lenient.stream()).forEach(it -> slips.addAll(it.findSlips()));
+    return slips;
+  }
+
+  /** Accepts fields with any value that is sent to a service. */
+  public void templates(String... names) {
+    Stream.of(names).forEach(this::any);
+    sent.addAll(List.of(names));
+  }
+
   public void addError(String name, String message) {
     record(pointer(name), message);
   }
@@ -101,6 +147,7 @@ public final class JsonFieldReader {
   /** Accepts these fields and ignores their values. */
   public void ignore(String... names) {
     knownFields.addAll(List.of(names));
+    structured.addAll(List.of(names));
   }
 
   /**
@@ -118,6 +165,7 @@ public final class JsonFieldReader {
   /** Returns a value of any type. An explicit null counts as a value. */
   public Optional<JsonNode> any(String name) {
     knownFields.add(name);
+    freeForm.add(name);
     return Optional.ofNullable(node.get(name));
   }
 
@@ -144,8 +192,18 @@ public final class JsonFieldReader {
     return object(name).map(_ -> nestedObject(name));
   }
 
+  /**
+   * Like {@link #nestedObject}, for an object whose unknown fields a release has accepted. They are
+   * slips.
+   */
+  public JsonFieldReader lenientObject(String name) {
+    lenient.add(openObject(name));
+    return lenient.getLast();
+  }
+
   /** Like {@link #nestedObject}, but allows unknown fields in the nested object. */
   public JsonFieldReader openObject(String name) {
+    structured.add(name);
     Optional<JsonNode> found = object(name);
     if (found.isEmpty() && nonNull(name).isEmpty()) {
       addError(name, "is required");
@@ -158,6 +216,7 @@ public final class JsonFieldReader {
     Optional<JsonNode> list =
         nonNull(name).filter(value -> expect(value.isArray(), name, "must be an array of objects"));
     List<JsonFieldReader> readers = new ArrayList<>();
+    structured.add(name);
     for (JsonNode item : list.orElseGet(Json::object)) {
       String itemPointer = pointer(name) + "/" + readers.size();
       if (!item.isObject()) {
@@ -247,6 +306,7 @@ public final class JsonFieldReader {
   /** Returns a reader for each object in an array. Other elements are reported and skipped. */
   public List<JsonFieldReader> list(String name) {
     List<JsonFieldReader> list = new ArrayList<>();
+    structured.add(name);
     nonNull(name)
         .filter(value -> expect(value.isArray(), name, "must be an array of objects"))
         .ifPresent(

@@ -24,11 +24,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Warns of unknown fields and values of {@code shell} and {@code edit}. The compiler does not check
- * them, because a stored policy must keep compiling.
+ * Warns of the unknown fields and values that a condition reads. The compiler does not check them,
+ * because a stored policy must keep compiling.
  */
 public final class CallViewLinter implements PolicyLinter {
   private static final int MAX_WARNINGS_PER_RULE = 10;
@@ -36,15 +37,18 @@ public final class CallViewLinter implements PolicyLinter {
   private static final Map<String, CallViewShape> VARIABLES = CallViewShape.ofVariables();
 
   @Override
-  public List<ValidationError> findWarnings(JsonNode policy) {
+  public List<ValidationError> findWarnings(JsonNode policy, Function<String, JsonNode> schemas) {
     List<ValidationError> warnings = new ArrayList<>();
     for (int i = 0; i < policy.path("rules").size(); i++) {
       String pointer = "/rules/" + i + "/when";
       Set<String> found = new LinkedHashSet<>();
+      Map<String, CallViewShape> variables = new HashMap<>(VARIABLES);
+      if (policy.at(pointer).asText().contains("arguments")) {
+        variables.put("arguments", argumentsOf(policy.path("rules").path(i), schemas));
+      }
       Optional.ofNullable(policy.at(pointer).textValue())
-          .filter(it -> it.contains("shell") || it.contains("edit"))
           .flatMap(CelCondition::parse)
-          .ifPresent(it -> new Scope(VARIABLES, found).visit(it));
+          .ifPresent(it -> new Scope(variables, found).visit(it));
       if (!policy.path("rules").path(i).path("localTools").isEmpty()
           && CelCondition.reads(policy.at(pointer).asText(), Set.of(CelHistory.NAME))) {
         found.add(
@@ -54,7 +58,75 @@ public final class CallViewLinter implements PolicyLinter {
           .limit(MAX_WARNINGS_PER_RULE)
           .forEach(it -> warnings.add(new ValidationError(pointer, it)));
     }
+    policy
+        .path("facts")
+        .forEachEntry((name, _) -> warnings.addAll(checkFact(policy, name, schemas)));
     return warnings;
+  }
+
+  /** A fact's arguments must be those of its tool, and read those of the rules that use it. */
+  private static List<ValidationError> checkFact(
+      JsonNode policy, String name, Function<String, JsonNode> schemas) {
+    JsonNode fact = policy.path("facts").path(name);
+    Map<String, CallViewShape> variables = new HashMap<>(VARIABLES);
+    policy
+        .path("rules")
+        .valueStream()
+        .filter(it -> it.path("when").asText().contains("facts." + name))
+        .map(it -> argumentsOf(it, schemas))
+        .reduce(CallViewLinter::union)
+        .ifPresent(it -> variables.put("arguments", it));
+    CallViewShape parameters = shapeOf(schemas.apply(fact.path("tool").asText()));
+    List<ValidationError> warnings = new ArrayList<>();
+    for (var argument : fact.path("arguments").properties()) {
+      Set<String> found = new LinkedHashSet<>();
+      if (parameters instanceof Fields(Map<String, CallViewShape> known)
+          && !known.containsKey(argument.getKey())) {
+        found.add("is not a parameter of the tool; " + remedy(argument.getKey(), known.keySet()));
+      }
+      CelCondition.parse(argument.getValue().asText())
+          .ifPresent(new Scope(variables, found)::visit);
+      String pointer = "/facts/" + name + "/arguments/" + argument.getKey();
+      found.forEach(it -> warnings.add(new ValidationError(pointer, it)));
+    }
+    return warnings;
+  }
+
+  /** A rule's arguments are known if it names only gateway tools whose schemas list them. */
+  private static CallViewShape argumentsOf(JsonNode rule, Function<String, JsonNode> schemas) {
+    if (!rule.path("localTools").isEmpty()) {
+      return UNCHECKED;
+    }
+    return rule.path("tools")
+        .valueStream()
+        .map(it -> shapeOf(schemas.apply(it.asText())))
+        .reduce(CallViewLinter::union)
+        .orElse(UNCHECKED);
+  }
+
+  /** A schema that lists no properties, or that has further ones elsewhere, may have any. */
+  private static CallViewShape shapeOf(JsonNode schema) {
+    if (Stream.of("$ref", "allOf", "anyOf", "oneOf", "then", "patternProperties")
+            .anyMatch(schema::has)
+        || schema.path("additionalProperties").isObject()
+        || schema.path("additionalProperties").booleanValue()) {
+      return UNCHECKED;
+    }
+    if (schema.path("items").isObject()) {
+      return new Items(shapeOf(schema.path("items")));
+    }
+    Map<String, CallViewShape> fields = new TreeMap<>();
+    schema.path("properties").forEachEntry((name, it) -> fields.put(name, shapeOf(it)));
+    return fields.isEmpty() ? UNCHECKED : new Fields(fields);
+  }
+
+  private static CallViewShape union(CallViewShape one, CallViewShape other) {
+    if (one instanceof Fields first && other instanceof Fields second) {
+      Map<String, CallViewShape> fields = new TreeMap<>(first.byName());
+      second.byName().forEach((name, it) -> fields.merge(name, it, CallViewLinter::union));
+      return new Fields(fields);
+    }
+    return one.equals(other) ? one : UNCHECKED;
   }
 
   private record Scope(Map<String, CallViewShape> variables, Set<String> warnings) {
@@ -102,6 +174,9 @@ public final class CallViewLinter implements PolicyLinter {
                 .map(field -> select(shapes.getFirst(), field))
                 .orElseGet(() -> itemOf(shapes.getFirst()));
         case "_==_", "_!=_", "@in" -> {
+          if (call.function().equals("@in")) {
+            texts(arguments.getFirst()).forEach(field -> select(shapes.getLast(), field));
+          }
           compare(shapes.getFirst(), arguments.getLast());
           compare(shapes.getLast(), arguments.getFirst());
           yield UNCHECKED;
@@ -148,7 +223,7 @@ public final class CallViewLinter implements PolicyLinter {
         .orElseGet(() -> "use one of " + String.join(", ", known));
   }
 
-  /** The fields and values that a part of the variables {@code shell} and {@code edit} can have. */
+  /** The fields and values that a variable, or a part of one, can have. */
   sealed interface CallViewShape {
     /** A value about which nothing is known. */
     record Unchecked() implements CallViewShape {}
@@ -165,8 +240,40 @@ public final class CallViewLinter implements PolicyLinter {
     /** Reads the fields from the views of sample calls, so that they follow the analysis. */
     static Map<String, CallViewShape> ofVariables() {
       return Map.of(
-          "shell", of("shell", sample("Bash", "command", "cat a > b").shell()),
-          "edit", of("edit", sample("Write", "file_path", "a").edit()));
+          "shell",
+          of("shell", sample("Bash", "command", "cat a > b").shell()),
+          "edit",
+          of("edit", sample("Write", "file_path", "a").edit()),
+          "principal",
+          named("id", "kind", "roles", "onBehalfOf", "owner", "team", "teams", "endUser"),
+          "agent",
+          named("name"),
+          "run",
+          named("id", "namespace", "workflow", "version", "labels"),
+          "tool",
+          named("name", "kind", "risk"),
+          "action",
+          named("amount", "unit"),
+          "usage",
+          named("calls", "inputTokens", "outputTokens", "costMicros"),
+          "job",
+          named("changed", "earlier"),
+          "taint",
+          named(
+              "known",
+              "steered",
+              "call",
+              "arguments",
+              "untrusted",
+              "sensitive",
+              "sources",
+              "sensitiveSources"));
+    }
+
+    private static CallViewShape named(String... names) {
+      Map<String, CallViewShape> fields = new TreeMap<>();
+      Stream.of(names).forEach(it -> fields.put(it, new Unchecked()));
+      return new Fields(fields);
     }
 
     private static LocalCallViews sample(String tool, String argument, String value) {

@@ -154,7 +154,8 @@ final class ChildRunEffects {
         Optional.of(FreezeRules.namespaces(startInfo)),
         startInfo.parent().flatMap(ParentRun::root).or(() -> Optional.of(run.id())),
         caller,
-        conversation);
+        conversation,
+        startInfo.safeguards().map(it -> it.forChildOf(startInfo)));
   }
 
   /** Cancels the child run that an abandoned task waited for. */

@@ -331,7 +331,8 @@ record RunControlHandler(
             tag,
             RunCallers.atStart(request, context),
             request.trace(),
-            inherited.map(it -> it.withRetried(request.followsRetry()))));
+            inherited.map(it -> it.withRetried(request.followsRetry())),
+            context.rules().hasSafeDefaults() || context.definition().hasSafeDefaults()));
     request.replay().ifPresent(it -> context.record(new RunEvent.ReplayStarted(it)));
   }
 }

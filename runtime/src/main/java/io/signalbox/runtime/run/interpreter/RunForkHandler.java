@@ -286,10 +286,10 @@ record RunForkHandler(
             execution,
             original,
             variables ->
-                new ListenSpec(
-                    EventFilterResolver.resolve(task.to(), execution.input(), variables),
-                    original.read(),
-                    original.each()))
+                listeners.specOf(
+                    execution,
+                    task,
+                    EventFilterResolver.resolve(task.to(), execution.input(), variables)))
         : original;
   }
 

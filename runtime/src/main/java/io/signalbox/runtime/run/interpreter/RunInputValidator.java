@@ -71,7 +71,10 @@ public final class RunInputValidator {
             () ->
                 fork.approvedTask()
                     .filter(_ -> context.rules().separatesTeams() && !restarts)
-                    .filter(_ -> !mayChangeWorkflow(context, command))
+                    .filter(
+                        _ ->
+                            context.rules().hasSafeDefaults()
+                                || !mayChangeWorkflow(context, command))
                     .map(RunInputValidator::secondUseRefusal))
         .or(() -> otherContext.flatMap(it -> checkContext(context, fork, it)));
   }

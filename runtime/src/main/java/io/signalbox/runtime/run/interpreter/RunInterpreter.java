@@ -8,6 +8,7 @@ import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.delegation.AdoptionRules;
 import io.signalbox.runtime.run.action.ActionLedger;
 import io.signalbox.runtime.run.interpreter.call.AbandonedCallHandler;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
@@ -17,6 +18,7 @@ import io.signalbox.runtime.run.interpreter.decision.ReplayRules;
 import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import java.time.Instant;
 import java.util.List;
@@ -106,10 +108,14 @@ public record RunInterpreter(
                 ? start.command().replay()
                 : state.replay());
     int level = formatLevel.getAsInt();
+    WorkflowDefinition limited =
+        state.begun().filter(RunStartInfo::predatesSafeDefaults).isPresent()
+            ? definition
+            : AdoptionRules.limit(definition, rules.accessRules().roles());
     BiFunction<TenantRules, BooleanSupplier, DecisionContext> contexts =
         (it, yields) ->
             new DecisionContext(
-                run, definition, it, bounds, secretExists, level, state, now, yields, actions);
+                run, limited, it, bounds, secretExists, level, state, now, yields, actions);
     return Expressions.withNow(
         now,
         () -> {

@@ -14,8 +14,10 @@ import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.EventBacklog;
 import io.signalbox.protocol.run.ListenMatch;
 import io.signalbox.protocol.run.ListenSpec;
+import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.match.EventRoutingKey;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,6 +32,10 @@ import java.util.stream.Stream;
  * are pure.
  */
 public final class ListenEventApplier {
+  /** The correlation that always holds, with which a repeated task gets its earlier events. */
+  public static final Map<String, EventCorrelation> KEPT =
+      Map.of("kept", new EventCorrelation("1", Optional.of(TextNode.valueOf("1"))));
+
   private ListenEventApplier() {}
 
   // State changes
@@ -174,11 +180,31 @@ public final class ListenEventApplier {
     EventBacklog backlog =
         new EventBacklog(
             remainingFilters(work).stream().filter(EventRoutingKey::isCorrelated).toList(),
-            received.since().orElse(state.startInfo().at()),
+            since(state, work.listening()),
             execution.startedAt(),
-            received.returnedKeys());
+            received.returnedKeys(),
+            inheritedRoot(state, work.listening()),
+            remainingFilters(work).stream().allMatch(it -> it.correlations().equals(KEPT)));
     return Optional.of(
         new RunEffect.Subscribe(work.subscription(), remainingFilters(work), backlog));
+  }
+
+  /** Returns the topmost ancestor, if the task counts its events from that one's start. */
+  private static Optional<String> inheritedRoot(RunState state, ListenSpec listening) {
+    RunStartInfo run = state.startInfo();
+    return RunSafeguards.inheritedStart(run)
+        .filter(it -> listening.since().isPresent() && it.equals(since(state, listening)))
+        .flatMap(_ -> run.parent())
+        .flatMap(ParentRun::root);
+  }
+
+  /** Returns the time from which a task gets earlier events. A fork gets none of its source's. */
+  private static Instant since(RunState state, ListenSpec listening) {
+    Instant start = ReceivedEvents.of(state).since().orElse(state.startInfo().at());
+    return listening
+        .since()
+        .filter(it -> state.startInfo().forkedFrom().isEmpty() || it.isAfter(start))
+        .orElse(start);
   }
 
   /**

@@ -43,7 +43,8 @@ final class RunForkEventApplier {
                     startInfo.servers(),
                     startInfo.received(),
                     Optional.empty(),
-                    startInfo.edits()))
+                    startInfo.edits(),
+                    startInfo.safeguards().map(it -> it.inFork(event.value().isPresent()))))
             .with(SagaState.EMPTY)
             .withExecutions(shift(state.live(), delay));
     RunState withInput = event.value().map(value -> withRootInput(next, value)).orElse(next);

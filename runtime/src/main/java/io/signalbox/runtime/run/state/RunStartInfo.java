@@ -37,6 +37,7 @@ import java.util.stream.Stream;
  * @param received present once the run has taken an event or was forked
  * @param givenUp the writes whose late answer is still recorded, newest first
  * @param edits as in {@link io.signalbox.protocol.run.RunView}
+ * @param safeguards present if the run started with the safe defaults
  */
 public record RunStartInfo(
     WorkflowRef workflow,
@@ -57,7 +58,8 @@ public record RunStartInfo(
     Optional<List<String>> servers,
     Optional<ReceivedEvents> received,
     Optional<List<GivenUpCall>> givenUp,
-    List<String> edits) {
+    List<String> edits,
+    Optional<RunSafeguards> safeguards) {
   private static final int MAX_EDITS = 20;
 
   public RunStartInfo {
@@ -103,6 +105,7 @@ public record RunStartInfo(
     copy.givenUp = Optional.empty();
     copy.spoken = Optional.empty();
     copy.received = Optional.empty();
+    copy.safeguards = Optional.empty();
     copy.replay = Optional.empty();
     return copy.build();
   }
@@ -145,6 +148,20 @@ public record RunStartInfo(
     var copy = new Draft();
     copy.received = Optional.of(events);
     return copy.build();
+  }
+
+  RunStartInfo withSafeguards(RunSafeguards others) {
+    var copy = new Draft();
+    copy.safeguards = Optional.of(others);
+    return copy.build();
+  }
+
+  /**
+   * Returns whether the run keeps the meaning that it had without the safe defaults. A fork is new
+   * work.
+   */
+  public boolean predatesSafeDefaults() {
+    return safeguards.isEmpty() && forkedFrom.isEmpty();
   }
 
   public boolean hasCalled(String server) {
@@ -205,6 +222,7 @@ public record RunStartInfo(
   /** The changeable parts of a copy. */
   private final class Draft {
     List<String> edits = RunStartInfo.this.edits;
+    Optional<RunSafeguards> safeguards = RunStartInfo.this.safeguards;
     Optional<List<GivenUpCall>> givenUp = RunStartInfo.this.givenUp;
     Optional<List<String>> servers = RunStartInfo.this.servers;
     Optional<ReceivedEvents> received = RunStartInfo.this.received;
@@ -236,7 +254,8 @@ public record RunStartInfo(
           servers,
           received,
           givenUp,
-          edits);
+          edits,
+          safeguards);
     }
   }
 }

@@ -88,6 +88,7 @@ public record RunState(
                 this, event, JobEventApplier.afterCallEvent(apply(event, at), event, at)));
     next = CallEventApplier.advance(TaskEventApplier.noteAnswer(next, event), event);
     next = PlanningCalls.forgetFacts(this, event, next);
+    next = RunSafeguards.apply(this, event, next);
     return CallApprovals.apply(this, event, next).advanceSeq(event.sequenceCount());
   }
 

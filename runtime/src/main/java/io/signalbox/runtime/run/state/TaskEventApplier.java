@@ -41,7 +41,8 @@ public final class TaskEventApplier {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            List.of());
+            List.of(),
+            RunSafeguards.atStart(event));
     return state.withPhase(new RunPhase.Running()).with(startInfo).put(root);
   }
 

@@ -2,6 +2,7 @@ package io.signalbox.runtime.policy.condition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.signalbox.protocol.Json;
@@ -18,7 +19,7 @@ class CallViewLinterTest {
   private static List<ValidationError> warnings(String condition) {
     ObjectNode policy = Json.object();
     policy.putArray("rules").add(Json.object()).addObject().put("when", condition);
-    return new CallViewLinter().findWarnings(policy);
+    return new CallViewLinter().findWarnings(policy, _ -> MissingNode.getInstance());
   }
 
   @ParameterizedTest
@@ -59,7 +60,29 @@ class CallViewLinterTest {
     try (InputStream in = Json.class.getResourceAsStream("/policy-templates/coding-agents.yaml")) {
       var policy = new YAMLMapper().readTree(in);
       assertThat(policy.path("rules")).isNotEmpty();
-      assertThat(new CallViewLinter().findWarnings(policy)).isEmpty();
+      assertThat(new CallViewLinter().findWarnings(policy, _ -> MissingNode.getInstance()))
+          .isEmpty();
     }
+  }
+
+  @Test
+  void aFactsArgumentsAreCheckedAgainstBothTools() throws IOException {
+    var yaml = new YAMLMapper();
+    var schemas =
+        yaml.readTree("{get: {properties: {number: {}}}, pay: {properties: {order: {}}}}");
+    String policy =
+        "{facts: {order: {tool: get, arguments: {%s}}}, rules: [{tools: [pay], when: facts.order.late}]}";
+    var linter = new CallViewLinter();
+    assertThat(
+            linter.findWarnings(
+                yaml.readTree(policy.formatted("number: arguments.order")), schemas::path))
+        .isEmpty();
+    assertThat(
+            linter.findWarnings(
+                yaml.readTree(policy.formatted("numbr: arguments.ordr")), schemas::path))
+        .extracting(ValidationError::message)
+        .containsExactly(
+            "is not a parameter of the tool; did you mean 'number'?",
+            "reads the field 'ordr', which does not exist; did you mean 'order'?");
   }
 }

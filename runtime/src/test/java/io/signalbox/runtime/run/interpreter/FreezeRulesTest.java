@@ -118,7 +118,8 @@ class FreezeRulesTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            List.of());
+            List.of(),
+            Optional.empty());
     var rules =
         new TenantRules(
             1,

@@ -6,6 +6,7 @@ import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.AccessSettings;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.TenantRoles;
@@ -243,6 +244,15 @@ public final class RunSimulator {
     authority =
         new AccessRules(
             new TenantRoles(Map.of(), Set.of(), Set.of(), true, teams), authority.policies());
+    return this;
+  }
+
+  /** In a tenant with the safe defaults. */
+  RunSimulator safeDefaults() {
+    rulesVersion++;
+    var settings = new AccessSettings(true, false, Optional.of(AccessSettings.SAFE_DEFAULTS));
+    authority =
+        new AccessRules(authority.roles().under(settings, _ -> Set.of()), authority.policies());
     return this;
   }
 

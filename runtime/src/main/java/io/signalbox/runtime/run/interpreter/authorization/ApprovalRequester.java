@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Caller;
-import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.approval.ApprovalPreview;
 import io.signalbox.protocol.approval.ApprovalTerms;
@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Records every request for an approval, and revises an open one when its rules have changed. */
 public record ApprovalRequester(DecisionContext context) {
@@ -154,11 +155,15 @@ public record ApprovalRequester(DecisionContext context) {
         tool.isEmpty() && approval.tool().isEmpty()
             ? Optional.empty()
             : new CurrentConditions(context, execution, tool).of(approval);
+    boolean hasOffboarded = !ApprovalRules.voidedByOffboarding(approval, roles()).isEmpty();
     boolean hasLeaver =
-        approval.decisions().stream()
-            .filter(it -> it.decision().equals("approve"))
-            .anyMatch(
-                it -> ApprovalRules.hasLeft(it.by(), approval, approval.approvers(), teams()));
+        hasOffboarded
+            || approval.decisions().stream()
+                .filter(it -> it.decision().equals("approve"))
+                .anyMatch(
+                    it ->
+                        ApprovalRules.hasLeft(
+                            it.by(), approval, approval.approvers(), roles().teams()));
     if (current.isEmpty() && !hasLeaver) {
       return false;
     }
@@ -174,7 +179,9 @@ public record ApprovalRequester(DecisionContext context) {
     ApprovalConditions conditions = current.orElseGet(() -> ApprovalConditions.of(approval));
     var event = toEvent(execution, question, conditions, approval.expires(), Optional.of(approval));
     ApprovalView revised = ApprovalEventApplier.revised(approval, event);
-    if (essence(revised).equals(essence(approval)) && revised.approvals() == approval.approvals()) {
+    if (essence(revised).equals(essence(approval))
+        && revised.approvals() == approval.approvals()
+        && !hasOffboarded) {
       return false;
     }
     boolean isVoid = approval.status().equals("approved") && revised.approvals() < revised.quorum();
@@ -186,8 +193,8 @@ public record ApprovalRequester(DecisionContext context) {
     return isVoid;
   }
 
-  private Teams teams() {
-    return context.rules().accessRules().roles().teams();
+  private TenantRoles roles() {
+    return context.rules().accessRules().roles();
   }
 
   private static List<?> essence(ApprovalView it) {
@@ -260,7 +267,14 @@ public record ApprovalRequester(DecisionContext context) {
         context.isReplay() ? List.of() : steps,
         isSilent ? List.of() : policy.channels(),
         Optional.of(terms).filter(_ -> hasTerms),
-        open.map(it -> ApprovalRules.keptVoters(it, asked, terms, teams())));
+        open.map(it -> ApprovalRules.keptVoters(it, asked, terms, roles())),
+        open.isEmpty() && question.tool().isEmpty() && !isQuestion(question)
+            ? ApprovedTools.coveredBy(context, conditions.rules())
+            : Optional.empty());
+  }
+
+  private static boolean isQuestion(Question question) {
+    return question.requestedBy().startsWith(HoldReason.QUESTION_REQUESTER_PREFIX);
   }
 
   /** The people behind a run never decide for it, except on a question. No revision lifts a bar. */
@@ -268,7 +282,12 @@ public record ApprovalRequester(DecisionContext context) {
       TaskExecution execution, Question question, ApprovalConditions conditions) {
     List<String> all = new ArrayList<>(question.shown().neverBy());
     all.addAll(conditions.neverBy());
-    if (!question.requestedBy().startsWith(HoldReason.QUESTION_REQUESTER_PREFIX)) {
+    if (!isQuestion(question)) {
+      context
+          .state()
+          .startInfo()
+          .safeguards()
+          .ifPresent(it -> all.addAll(it.barredFrom(execution.task())));
       Caller starter = context.state().startInfo().starter();
       starter.behalf().filter(_ -> !conditions.rules().isEmpty()).ifPresent(it -> all.add(it.id()));
       JobCallCaller.of(execution).orElse(starter).peopleNames().stream()
@@ -331,6 +350,11 @@ public record ApprovalRequester(DecisionContext context) {
       }
       title = declared.path("title").asText(title);
     }
+    ApprovalTerms shown = shown(granted, Optional.of(reasons(approvals)), Optional.empty());
+    if (execution.work() instanceof TaskState.Approving(ApprovalView previous)
+        && context.state().startInfo().safeguards().isPresent()) {
+      shown = shown.barring(editorsOf(previous));
+    }
     request(
         execution,
         new Question(
@@ -340,8 +364,28 @@ public record ApprovalRequester(DecisionContext context) {
             Optional.of(arguments),
             Optional.of(tool.risk().text()),
             context.requester(),
-            shown(granted, Optional.of(reasons(approvals)), Optional.empty())),
+            shown),
         conditions);
+  }
+
+  /**
+   * Returns the editors of a call who have given their one approval. A retry starts from the edited
+   * arguments, so the editor of an earlier attempt has given it once they have approved again.
+   */
+  private static List<String> editorsOf(ApprovalView previous) {
+    List<String> spent = new ArrayList<>();
+    previous.terms().ifPresent(it -> spent.addAll(it.neverBy()));
+    previous.decisions().forEach(it -> spent.add(it.by()));
+    Stream<String> earlier =
+        previous
+            .details()
+            .path(ApprovalView.EARLIER_DECISIONS_FIELD)
+            .valueStream()
+            .filter(it -> it.has("arguments") && previous.tool().isPresent())
+            .map(it -> it.path("by").asText())
+            .filter(spent::contains);
+    String last = previous.details().path(ApprovalView.LAST_EDIT_FIELD).path("by").textValue();
+    return Stream.concat(Stream.ofNullable(last), earlier).distinct().toList();
   }
 
   private static JsonNode reasons(List<PolicyCheckResult.RequireApproval> approvals) {

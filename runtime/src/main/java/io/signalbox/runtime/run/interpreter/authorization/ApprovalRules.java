@@ -7,6 +7,7 @@ import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.run.ApprovalView;
@@ -102,7 +103,8 @@ public final class ApprovalRules {
    * and a vote of release 0.6, records no role, so it relies on all roles.
    */
   static List<String> keptVoters(
-      ApprovalView approval, List<String> approvers, ApprovalTerms terms, Teams teams) {
+      ApprovalView approval, List<String> approvers, ApprovalTerms terms, TenantRoles roles) {
+    List<String> voided = voidedByOffboarding(approval, roles);
     boolean keepsRoles =
         approval.approvers().stream()
             .allMatch(it -> !it.startsWith("role:") || approvers.contains(it));
@@ -118,9 +120,23 @@ public final class ApprovalRules {
             it ->
                 !Owner.isAmong(it, terms.neverBy())
                     && (terms.delegable() || !delegators.contains(it)))
-        .filter(it -> !hasLeft(it, approval, approvers, teams))
+        .filter(it -> !hasLeft(it, approval, approvers, roles.teams()) && !voided.contains(it))
         .distinct()
         .toList();
+  }
+
+  /** Returns the approvers whose vote or delegation involves a person who is offboarded. */
+  static List<String> voidedByOffboarding(ApprovalView approval, TenantRoles roles) {
+    Stream<String> voters =
+        approval.decisions().stream()
+            .filter(it -> it.decision().equals("approve"))
+            .filter(it -> roles.isOffboarded(it.by()) || roles.isOffboarded(it.approver()))
+            .map(ApprovalView.Vote::approver);
+    Stream<String> delegators =
+        approval.delegated().stream()
+            .filter(it -> roles.isOffboarded(it.by()) || roles.isOffboarded(it.to()))
+            .map(Delegation::by);
+    return Stream.concat(voters, delegators).toList();
   }
 
   /** Returns whether a voter has left every team for which the vote can count. */

@@ -4,11 +4,26 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.account.ActingAccount;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.definition.ToolDigests;
 import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.state.RunSafeguards;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Binds an approval to what its tool did when the approval was requested, so that replacing the
@@ -35,6 +50,66 @@ public final class ApprovedTools {
   /** Returns whether the two definitions do different things. */
   public static boolean hasChanged(ToolDefinition earlier, ToolDefinition current) {
     return !ToolDigests.of(earlier).equals(ToolDigests.of(current));
+  }
+
+  /**
+   * Returns the digests of the tools that a request of these rules would cover, if it is an
+   * approval task of a version with the safe defaults, or follows one.
+   */
+  static Optional<Map<String, String>> coveredBy(DecisionContext context, List<String> rules) {
+    boolean follows =
+        context.state().startInfo().safeguards().flatMap(RunSafeguards::approvedTools).isPresent();
+    if (!follows
+        && !(context.definition().hasSafeDefaults() && rules.contains("workflow-definition"))) {
+      return Optional.empty();
+    }
+    Set<String> named = new HashSet<>();
+    for (WorkflowStep step : context.definition().steps().values()) {
+      if (step.task() instanceof WorkflowTask.Call(CallKind kind, JsonNode with)
+          && (kind == CallKind.TOOL || kind == CallKind.WORKFLOW)) {
+        // A child, a server's tool and a computed name may stand for any tool.
+        String name = kind == CallKind.TOOL ? with.path("tool").asText() : "";
+        named.addAll(
+            name.isEmpty() || name.contains("${")
+                ? context.rules().tools().keySet()
+                : Set.of(name));
+      }
+    }
+    return Optional.of(
+        named.stream()
+            .flatMap(it -> Stream.ofNullable(context.rules().tools().get(it)))
+            .filter(it -> it.risk() != ToolRisk.READ)
+            .collect(Collectors.toMap(ToolDefinition::name, ToolDigests::of)));
+  }
+
+  /**
+   * Refuses the write of a workflow's task whose tool has changed since the latest approval task.
+   */
+  public static Optional<PolicyDecision.Refused> checkCovered(
+      DecisionContext context, TaskExecution execution, ToolDefinition tool) {
+    String reason =
+        "the kind, config or connector of the tool "
+            + tool.name()
+            + " changed after the approval was requested, so the call was not sent; check the tool and retry the run from its approval task";
+    return context
+        .state()
+        .startInfo()
+        .safeguards()
+        .flatMap(RunSafeguards::approvedTools)
+        .filter(
+            _ ->
+                execution.asked().isEmpty()
+                    && tool.risk() != ToolRisk.READ
+                    && !InternalTools.isInternal(tool))
+        .filter(it -> !ToolDigests.of(tool).equals(it.get(tool.name())))
+        // No approval covers a compensation, which must not be kept from undoing a write.
+        .filter(
+            _ ->
+                context
+                    .state()
+                    .lineage(execution)
+                    .noneMatch(it -> it.work() instanceof TaskState.Undo))
+        .map(_ -> new PolicyDecision.Refused("tool-changed", reason));
   }
 
   public static PolicyDecision.Refused refusal(String tool) {

@@ -144,6 +144,9 @@ public record CurrentConditions(
   private boolean isMet(String rule, CallApprovals given) {
     List<String> reliedOn = given.rules().getOrDefault(rule, List.of());
     CallApprovals.Tally tally = given.tallies().getOrDefault(rule, CallApprovals.Tally.ONE);
+    if (tally.voters().stream().anyMatch(context.rules().accessRules().roles()::isOffboarded)) {
+      return false;
+    }
     return reliedOn.isEmpty()
         || approversOf(rule).stream()
             .allMatch(

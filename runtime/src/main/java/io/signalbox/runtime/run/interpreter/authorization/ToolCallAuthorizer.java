@@ -298,7 +298,8 @@ public record ToolCallAuthorizer(DecisionContext context) {
                 RunCallers.starter(context),
                 startInfo.labels(),
                 context.state().usage())
-            .below(startInfo.ancestorNamespaces());
+            .below(startInfo.ancestorNamespaces())
+            .predating(startInfo.predatesSafeDefaults());
     var request = new PolicyRequest(rules, requester, run, tool, arguments, granted, context.now());
     return taintContext.map(request::withTaintContext).orElse(request);
   }

@@ -135,7 +135,7 @@ public record AbandonedCallHandler(DecisionContext context) {
         && it.call().onUnknownOutcome() == OnUnknownOutcome.PROBE
         && it.call().tool().filter(tool -> ActingAccount.of(tool).isEmpty()).isPresent()
         && FreezeRules.findFreeze(context.rules(), CallKind.TOOL, it.call().target(), it.agent())
-            .or(() -> FreezeRules.findFreeze(context.rules(), context.state().startInfo()))
+            .or(() -> FreezeRules.findFreeze(context))
             .isEmpty();
   }
 

@@ -19,6 +19,7 @@ import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.SteeredCallConfirmation;
 import io.signalbox.runtime.policy.condition.CallFacts;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
 import io.signalbox.runtime.run.interpreter.authorization.CurrentConditions;
 import io.signalbox.runtime.run.interpreter.authorization.FactSupplier;
 import io.signalbox.runtime.run.interpreter.authorization.HeldArgumentCheck;
@@ -190,7 +191,12 @@ public record CallGate(
     List<RequireApproval> due = judgement.decision().approvals();
     JsonNode arguments = judgement.arguments();
     Optional<PolicyDecision.Refused> refusal =
-        call.tool().flatMap(it -> judge.checkUnchanged(execution, it));
+        call.tool()
+            .flatMap(
+                it ->
+                    judge
+                        .checkUnchanged(execution, it)
+                        .or(() -> ApprovedTools.checkCovered(context, execution, it)));
     if (refusal.isPresent()) {
       refuse(execution, call, refusal.get());
       return false;

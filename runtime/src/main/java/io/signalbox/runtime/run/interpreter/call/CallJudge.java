@@ -125,6 +125,7 @@ public record CallJudge(DecisionContext context, ToolCallAuthorizer policies) {
         new WorkflowSecretAccess(context.definition(), context.rules())
             .findRefusal(call.arguments());
     if (refusal.isEmpty()
+        && !context.rules().hasSafeDefaults()
         && context.rules().accessRules().policies().all().isEmpty()
         && AttemptHistory.of(context.state()).decisions().isEmpty()) {
       return Optional.empty();

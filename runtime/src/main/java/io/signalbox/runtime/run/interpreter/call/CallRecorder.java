@@ -201,7 +201,7 @@ public record CallRecorder(DecisionContext context) {
   private Optional<Freeze> findFreeze(TaskExecution execution, TaskState.Calling call) {
     String agent = FreezeRules.requestingAgent(execution);
     return FreezeRules.findFreeze(context.rules(), call.kind(), call.target(), agent)
-        .or(() -> FreezeRules.findFreeze(context.rules(), context.state().startInfo()))
+        .or(() -> FreezeRules.findFreeze(context))
         .or(() -> FreezeRules.findMemoryFreeze(context, call.tool(), call.arguments()));
   }
 

@@ -100,7 +100,10 @@ public record CallRefuser(DecisionContext context, TaskCompleter completer, Call
             .flatMap(it -> it.findMissing(kind, with).findFirst());
     if (missing.isPresent()) {
       String reason =
-          "the workflow's author did not have " + missing.get().describe() + " at deployment";
+          "the workflow's author did not have "
+              + missing.get().describe()
+              + " at deployment"
+              + (context.rules().hasSafeDefaults() ? ", or has lost it" : "");
       refuse(execution, new PolicyDecision.Refused(missing.get().rule(), reason));
     }
     return missing.isPresent();

@@ -1,7 +1,9 @@
 package io.signalbox.runtime.run.interpreter.decision;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.run.HoldReason;
@@ -9,6 +11,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.delegation.AdoptionRules;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
@@ -28,8 +31,7 @@ public final class FreezeRules {
   /** Freezes or thaws the run according to the current freezes. */
   public static void applyFreezes(DecisionContext context) {
     RunState state = context.state();
-    Optional<Freeze> freeze =
-        state.begun().flatMap(startInfo -> findFreeze(context.rules(), startInfo));
+    Optional<Freeze> freeze = state.begun().flatMap(_ -> findFreeze(context));
     if (state.phase() instanceof RunPhase.Running && freeze.isPresent()) {
       Freeze it = freeze.get();
       context.record(new RunEvent.RunFrozen(it.rule(), it.scope(), it.reason(), it.by()));
@@ -37,6 +39,47 @@ public final class FreezeRules {
       context.record(new RunEvent.RunThawed(frozen.rule(), frozen.since()));
       context.scheduleAll();
     }
+  }
+
+  /** Returns the freeze that holds the whole run, which may also wait for its adoption. */
+  public static Optional<Freeze> findFreeze(DecisionContext context) {
+    RunStartInfo run = context.state().startInfo();
+    String workflow = run.workflow().namespace() + "/" + run.workflow().name();
+    return findFreeze(context.rules(), run)
+        .or(
+            () ->
+                findAdoptionReason(context, run)
+                    .map(
+                        it ->
+                            new Freeze(
+                                "adoption",
+                                Freeze.WORKFLOW,
+                                workflow,
+                                it,
+                                "system:catalog",
+                                context.now())));
+  }
+
+  private static Optional<String> findAdoptionReason(DecisionContext context, RunStartInfo run) {
+    TenantRoles roles = context.rules().accessRules().roles();
+    if (!roles.hasSafeDefaults() || context.isReplay()) {
+      return Optional.empty();
+    }
+    WorkflowDefinition definition = context.definition();
+    List<String> ancestors = run.ancestorNamespaces().orElse(List.of());
+    return AdoptionRules.findOffboardedAuthor(definition, roles)
+        .or(
+            () ->
+                AdoptionRules.findOffboardedCause(
+                    definition, roles.safeDefaults().orElseThrow(), run.starter(), ancestors))
+        .or(
+            () ->
+                run.predatesSafeDefaults()
+                    ? Optional.empty()
+                    : AdoptionRules.findLostPermission(
+                        definition,
+                        roles,
+                        it -> context.rules().delegationCheck(it, definition.ref())));
   }
 
   /** Returns the freeze on the run's owner, its namespace or the namespace of an ancestor run. */

@@ -4,15 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.connection.StoredSecret;
-import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.definition.WorkflowDefinition;
-import io.signalbox.protocol.run.SecretMarker;
+import io.signalbox.runtime.catalog.CallSecrets;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.policy.PolicyDecision;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Decides which secrets the calls of a workflow may send under the current rules. It reads a call's
@@ -30,22 +28,7 @@ public record WorkflowSecretAccess(WorkflowDefinition definition, TenantRules ru
 
   /** Returns why an HTTP, OpenAPI or A2A call with these arguments may not be sent. */
   public Optional<PolicyDecision.Refused> findRefusal(JsonNode arguments) {
-    Stream<String> marked =
-        arguments
-            .at("/secrets/names")
-            .valueStream()
-            .map(JsonNode::asText)
-            .filter(it -> !it.equals(SecretMarker.AUTHORIZATION))
-            .map(it -> SecretMarker.of(it, "").secret());
-    Stream<String> named =
-        UpstreamAccess.ofCall(arguments)
-            .flatMap(
-                it ->
-                    Stream.concat(
-                        it.authentication().stream().flatMap(JsonNode::valueStream),
-                        it.tls().stream()))
-            .flatMap(it -> Stream.ofNullable(it.path("use").textValue()));
-    return Stream.concat(marked, named).flatMap(it -> check(it).stream()).findFirst();
+    return CallSecrets.namesIn(arguments).stream().flatMap(it -> check(it).stream()).findFirst();
   }
 
   /** Returns why no call of the workflow may send this secret. */

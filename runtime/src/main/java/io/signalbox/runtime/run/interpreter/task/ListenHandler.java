@@ -18,6 +18,7 @@ import io.signalbox.protocol.run.ListenSpec;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.match.EventFilterResolver;
 import io.signalbox.runtime.match.EventMatcher;
+import io.signalbox.runtime.match.EventRoutingKey;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunCallers;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
@@ -25,9 +26,12 @@ import io.signalbox.runtime.run.interpreter.decision.WorkflowErrors;
 import io.signalbox.runtime.run.state.ListenEventApplier;
 import io.signalbox.runtime.run.state.ReceivedEvents;
 import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.RunSafeguards;
+import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Executes listen tasks. It matches incoming events, runs the tasks for each event, and decides
@@ -46,8 +51,46 @@ public record ListenHandler(
   public void begin(
       TaskExecution execution, WorkflowTask.Listen task, Map<String, JsonNode> variables) {
     EventConsumption to = EventFilterResolver.resolve(task.to(), execution.input(), variables);
-    var spec = new ListenSpec(to, task.read(), task.foreach().isPresent());
-    listen(execution, to.filters().getFirst(), Optional.of(spec));
+    listen(execution, to.filters().getFirst(), Optional.of(specOf(execution, task, to)));
+  }
+
+  /**
+   * Returns what the task listens for. With the safe defaults, it also gets the events since its
+   * first listen, and a child those that it correlates since the start of its parent.
+   */
+  public ListenSpec specOf(TaskExecution execution, WorkflowTask.Listen task, EventConsumption to) {
+    boolean each = task.foreach().isPresent();
+    RunStartInfo run = context.state().startInfo();
+    if (!context.definition().hasSafeDefaults() || run.safeguards().isEmpty()) {
+      return new ListenSpec(to, task.read(), each, Optional.empty());
+    }
+    Instant first = run.safeguards().get().firstListens().get(execution.task());
+    var until = to.untilHeard().stream().flatMap(it -> it.filters().stream());
+    if (Stream.concat(to.filters().stream(), until).anyMatch(EventRoutingKey::isCorrelated)) {
+      Instant start =
+          RunSafeguards.inheritedStart(run)
+              .or(ReceivedEvents.of(context.state())::since)
+              .orElse(run.at());
+      return new ListenSpec(first == null ? to : kept(to), task.read(), each, Optional.of(start));
+    }
+    return new ListenSpec(
+        first == null ? to : kept(to),
+        task.read(),
+        each,
+        Optional.of(first == null ? context.now() : first));
+  }
+
+  /**
+   * Only correlated filters get earlier events, so the others get a correlation that always holds.
+   */
+  private static EventConsumption kept(EventConsumption to) {
+    var always = Optional.of(ListenEventApplier.KEPT);
+    List<EventFilter> filters =
+        to.filters().stream()
+            .map(it -> EventRoutingKey.isCorrelated(it) ? it : new EventFilter(it.with(), always))
+            .toList();
+    return new EventConsumption(
+        to.mode(), filters, to.untilHolds(), to.untilHeard().map(ListenHandler::kept));
   }
 
   /** Subscribes the execution under its own key. */

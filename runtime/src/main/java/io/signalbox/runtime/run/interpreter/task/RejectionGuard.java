@@ -39,7 +39,7 @@ public record RejectionGuard(DecisionContext context) {
 
   /** Returns the rule for an approval's output at these places of the step's raw output. */
   public RejectionRule ruleOf(WorkflowStep step, Places places) {
-    return RejectionRule.declaredBy(step)
+    return RejectionRule.declaredBy(context.definition(), step)
         .orElseGet(() -> ruleOf(DecisionFlow.of(context.definition(), step, places)));
   }
 
