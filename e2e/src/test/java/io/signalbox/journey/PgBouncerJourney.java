@@ -10,15 +10,22 @@ import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.database.DatabaseAddress;
 import io.signalbox.boot.database.DatabaseSessions;
 import io.signalbox.boot.database.SchemaMigrations;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -68,6 +75,43 @@ class PgBouncerJourney {
       assertThat(direct().queryLongs("select count(*) from migrated.view_offset"))
           .containsExactly(1);
       assertThat(sessionLocks("migrated")).isZero();
+    }
+  }
+
+  /** Behind a pooler, a node cannot clear the timeout of its role. */
+  @Test
+  void anIndexBuildThatMeetsTheRolesLockTimeoutIsRunAgain(@TempDir Path folder) throws Exception {
+    DatabaseHandle owner = ownerOfSchema("impatient");
+    SchemaMigrations.configure()
+        .dataSource(owner.url(), owner.user(), owner.password())
+        .target("330")
+        .load()
+        .migrate();
+    direct().execute("alter role impatient set lock_timeout = '500ms'");
+    try (PgBouncer pooler = start(folder, owner);
+        Connection backup =
+            DriverManager.getConnection(owner.url(), owner.user(), owner.password())) {
+      backup.setAutoCommit(false);
+      backup.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+      Sql.execute(backup, "select 1");
+      FutureTask<Boolean> upgrade =
+          new FutureTask<>(
+              () -> {
+                SchemaMigrations.run(address(pooler));
+                return true;
+              });
+      Thread.startVirtualThread(upgrade);
+      // Each attempt creates the index anew.
+      String index = "select coalesce(to_regclass('problem_occurrence_subject')::oid::bigint, 0)";
+      Set<Long> builds = new HashSet<>();
+      while (builds.size() < 2) {
+        LongStream.of(owner.queryLongs(index)).filter(it -> it != 0).forEach(builds::add);
+        assertThat(Blocking.awaitDone(upgrade, Duration.ofMillis(100))).isFalse();
+      }
+      backup.commit();
+      assertThat(upgrade.get()).isTrue();
+      assertThat(owner.queryLongs("select count(*) from pg_index where not indisvalid"))
+          .containsExactly(0);
     }
   }
 

@@ -28,6 +28,8 @@ public final class DatabaseSessions {
       where source <> 'client'
       """;
 
+  private static final String CLEAR_TIMEOUTS = "; set statement_timeout = 0; set lock_timeout = 0";
+
   private DatabaseSessions() {}
 
   /** Opens a connection whose locks the server releases soon if this node hangs or is lost. */
@@ -54,7 +56,7 @@ public final class DatabaseSessions {
         connection.unwrap(PGConnection.class).setPrepareThreshold(0);
         requireSchema(connection, address);
       } else {
-        Sql.execute(connection, SET_TIMEOUTS + (isPatient ? "; set statement_timeout = 0" : ""));
+        Sql.execute(connection, SET_TIMEOUTS + (isPatient ? CLEAR_TIMEOUTS : ""));
       }
       if (isPatient) {
         connection.setNetworkTimeout(Runnable::run, 0);

@@ -21,13 +21,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Migrates the database schema to this version. Nodes that start together migrate one after
- * another.
+ * another. A migration that was interrupted is run again: it has either been rolled back, or it
+ * builds indexes concurrently and drops each one first.
  */
 public final class SchemaMigrations {
   private static final Logger log = LoggerFactory.getLogger(SchemaMigrations.class);
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
   private static final Set<String> LOCK_CONFLICTS = Set.of("55P03", "40P01");
+  private static final String HAS_HISTORY =
+      "select from pg_tables where schemaname = current_schema() and tablename = 'flyway_schema_history'";
+  private static final String FAILURES = "from flyway_schema_history where not success";
 
   private SchemaMigrations() {}
 
@@ -55,6 +59,7 @@ public final class SchemaMigrations {
     try {
       address.schema().ifPresent(settings::schemas);
       Flyway flyway = settings.callbacks(new MigrationLockTimeout(1)).load();
+      removeFailures(source);
       int pending = flyway.info().pending().length;
       if (pending > 0) {
         log.info(
@@ -63,7 +68,7 @@ public final class SchemaMigrations {
             address,
             pending);
       }
-      migrate(flyway, settings);
+      migrate(flyway, settings, source);
       try (Connection connection = source.getConnection()) {
         adoptDatabase(connection);
       }
@@ -73,22 +78,44 @@ public final class SchemaMigrations {
     }
   }
 
-  /** Continues with the migration that was rolled back for as long as its tables are in use. */
-  private static void migrate(Flyway first, FluentConfiguration settings) throws IOException {
+  /** Repeats a migration while its tables are in use, and takes over one that another node left. */
+  private static void migrate(Flyway first, FluentConfiguration settings, DataSource source)
+      throws IOException, SQLException {
     Flyway flyway = first;
     for (int attempt = 1; ; attempt++) {
       try {
         flyway.migrate();
         return;
       } catch (FlywayException e) {
-        if (!LOCK_CONFLICTS.contains(sqlState(e))) {
+        String state = sqlState(e);
+        if (LOCK_CONFLICTS.contains(state)) {
+          log.warn(
+              "A migration needs a table that is in use, and will try again. If this repeats, look for a long transaction in pg_stat_activity.");
+        } else if (state.isEmpty() && hasFailures(source)) {
+          // No statement of this node has failed, so Flyway has stopped at another node's record.
+          log.warn("A migration was interrupted on another node, and this node will run it again.");
+        } else {
           throw e;
         }
-        log.warn(
-            "A migration needs a table that is in use, and will try again. If this repeats, look for a long transaction in pg_stat_activity.");
         RetryPause.of(RETRY_INTERVAL);
+        removeFailures(source);
         flyway = settings.callbacks(new MigrationLockTimeout(attempt + 1)).load();
       }
+    }
+  }
+
+  /** Flyway records a failure that it could not roll back, and then refuses to migrate. */
+  private static void removeFailures(DataSource source) throws SQLException {
+    if (hasFailures(source)) {
+      try (Connection connection = source.getConnection()) {
+        Sql.update(connection, "delete " + FAILURES);
+      }
+    }
+  }
+
+  private static boolean hasFailures(DataSource source) throws SQLException {
+    try (Connection connection = source.getConnection()) {
+      return Sql.exists(connection, HAS_HISTORY) && Sql.exists(connection, "select " + FAILURES);
     }
   }
 
