@@ -27,6 +27,10 @@ tests:
       - { series: 'signalbox_files_max{job="signalbox",instance="a"}', values: '100x60' }
       - { series: 'signalbox_runs_affected{job="signalbox",instance="a"}', values: '1x60' }
       - { series: 'signalbox_runs_unsettled{job="signalbox",instance="a"}', values: '1x60' }
+      - { series: 'signalbox_runs_ended_total{job="signalbox",status="faulted"}', values: '0+2x60' }
+      - { series: 'signalbox_runs_ended_total{job="signalbox",status="completed"}', values: '0+8x60' }
+      - { series: 'signalbox_runs_ended_total{job="other signalbox",status="faulted"}', values: '0+1x60' }
+      - { series: 'signalbox_runs_ended_total{job="other signalbox",status="completed"}', values: '0+19x60' }
       - { series: 'signalbox_problems_open{job="signalbox"}', values: '1x60' }
       - { series: 'signalbox_problems_open{job="other signalbox"}', values: '0x60' }
       - { series: 'signalbox_model_time_to_first_token_seconds_bucket{job="signalbox",model="m",le="30"}', values: '0+1x60' }
@@ -59,7 +63,7 @@ tests:
       - { series: 'signalbox_retention_overdue_seconds{job="other signalbox",kind="calls"}', values: '60x60' }
       - { series: 'signalbox_model_calls_total{job="other signalbox",model="m",result="499"}', values: '0+5x60' }
     promql_expr_test:
-      - { expr: 'count by (alertstate) (count by (alertname, alertstate) (ALERTS))', eval_time: 14m, exp_samples: [{ labels: '{alertstate="firing"}', value: 27 }] }
+      - { expr: 'count by (alertstate) (count by (alertname, alertstate) (ALERTS))', eval_time: 14m, exp_samples: [{ labels: '{alertstate="firing"}', value: 28 }] }
       - { expr: 'count(ALERTS{job!="signalbox"}) or vector(0)', eval_time: 14m, exp_samples: [{ labels: '{}', value: 0 }] }
   # Steady spending is no jump, however high it is.
   - interval: 5m

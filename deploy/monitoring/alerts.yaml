@@ -111,6 +111,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "A database failover lost journal rows of {{ $value }} run(s) in {{ $labels.job }}. Their calls may be repeated."
+      - alert: SignalboxRunsFail
+        expr: sum by (job) (rate(signalbox_runs_ended_total{status="faulted"}[10m])) > 0.1 * sum by (job) (rate(signalbox_runs_ended_total[10m]))
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "More than 10% of the runs in {{ $labels.job }} are failing."
       - alert: SignalboxProblemsOpen
         expr: max by (job) (signalbox_problems_open) > 0
         for: 1m
