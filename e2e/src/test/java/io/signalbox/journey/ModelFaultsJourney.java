@@ -28,6 +28,15 @@ class ModelFaultsJourney {
   private static final StubOpenAiModel GOOD = StubOpenAiModel.open();
   private static final String BEGUN =
       "data: {\"choices\":[{\"delta\":{\"content\":\"half of it..\"}}]}\n\n";
+  private static final String ENDED =
+      """
+      data: {"choices":[{"delta":{"content":"the rest"},"finish_reason":"stop"}]}
+
+      data: {"choices":[],"usage":{"prompt_tokens":7,"completion_tokens":5}}
+
+      data: [DONE]
+
+      """;
 
   @RegisterExtension
   static final LiveGateway GATEWAY =
@@ -66,8 +75,25 @@ class ModelFaultsJourney {
 
   private static void fail(HttpExchange exchange) throws IOException {
     try (exchange) {
-      String fault = Json.MAPPER.readTree(exchange.getRequestBody()).path("model").asText();
+      JsonNode request = Json.MAPPER.readTree(exchange.getRequestBody());
+      String fault = request.path("model").asText();
+      boolean stream = request.path("stream").asBoolean();
       switch (fault) {
+        case "long" -> {
+          // Without a stream, this answer is never in time.
+          if (stream) {
+            send(exchange, 200, BEGUN + ENDED);
+          } else {
+            GOOD.outside().awaitClosing();
+          }
+        }
+        case "streamless" ->
+            send(
+                exchange,
+                stream ? 400 : 200,
+                stream
+                    ? "{\"error\":{\"message\":\"This account may not stream.\"}}"
+                    : "{\"choices\":[{\"finish_reason\":\"stop\",\"message\":{\"content\":\"at once\"}}]}");
         case "reset" -> throw new IOException("the connection is dropped");
         case "slow", "silent" -> {
           send(exchange, 200, fault.equals("slow") ? ": ping\n\n" : BEGUN);
@@ -204,6 +230,33 @@ class ModelFaultsJourney {
     assertThat(client.run(ask(name, stream).expect(200).header("Signalbox-Run")).toString())
         .contains("did not answer within PT0.9S");
     assertThat(ask(name, false).expect(200).response().body()).contains("circuit is open");
+  }
+
+  @Test
+  void firstTokenLetsALongAnswerFinishAlsoIfTheCallerWantsNoStream() throws Exception {
+    crews.put(
+        "model-routes/long", "{firstToken: PT30S, models: [{model: bad/long}, {model: openai/m}]}");
+
+    JsonNode reply = ask("long", false).expect(200).json();
+    assertThat(reply.path("object").asText()).isEqualTo("chat.completion");
+    assertThat(reply.at("/choices/0/message/content").asText()).isEqualTo("half of it..the rest");
+    assertThat(reply.at("/usage/completion_tokens").asInt()).isEqualTo(5);
+    assertThat(reply.at("/signalbox/tried")).hasSize(1);
+
+    client
+        .put("/v1/agents/writer", "{role: writer, instructions: Write., model: route/long}")
+        .expect(201);
+    var message = client.post("/v1/agents/writer/sessions/s/messages", "{content: Go}");
+    assertThat(message.expect(200).response().body()).contains("half of it..the rest");
+  }
+
+  @Test
+  void aModelThatRefusesAStreamIsAskedWithoutOne() throws Exception {
+    crews.put(
+        "model-routes/streamless",
+        "{firstToken: PT30S, models: [{model: bad/streamless}, {model: openai/m}]}");
+
+    assertThat(ask("streamless", false).expect(200).response().body()).contains("at once");
   }
 
   @Test

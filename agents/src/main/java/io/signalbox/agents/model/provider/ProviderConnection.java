@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -309,6 +310,7 @@ final class ProviderConnection {
     private final long startedAt = System.nanoTime();
     private final long deadline;
     private boolean streaming;
+    private boolean isWholeResponse;
     private Optional<Duration> firstToken = Optional.empty();
     private long lastTokenAt;
 
@@ -318,6 +320,12 @@ final class ProviderConnection {
       Optional<Duration> remaining =
           timeouts.deadline().map(it -> Duration.between(NodeClock.now(), it));
       this.deadline = System.nanoTime() + nanos(remaining.orElse(MAX_WAIT));
+    }
+
+    /** Notes that the caller wants no stream, and returns whether to request one nevertheless. */
+    boolean watchWholeResponse() {
+      isWholeResponse = timeouts.prefersStream();
+      return isWholeResponse;
     }
 
     /** Notes that a request is about to be sent. */
@@ -365,6 +373,11 @@ final class ProviderConnection {
     private Optional<Duration> tokenLimit() {
       if (!streaming) {
         return timeouts.response();
+      }
+      if (isWholeResponse && firstToken.isPresent()) {
+        // A pause must not fail an answer that would have been in time without a stream.
+        return Stream.concat(timeouts.response().stream(), timeouts.betweenTokens().stream())
+            .max(Duration::compareTo);
       }
       return firstToken.isPresent() ? timeouts.betweenTokens() : timeouts.firstToken();
     }

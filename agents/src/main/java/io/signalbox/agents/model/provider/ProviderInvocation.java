@@ -37,6 +37,9 @@ final class ProviderInvocation {
 
   private static final Set<Integer> MALFORMED = Set.of(400, 422);
 
+  /** A stream may need a verified account, a permission or an endpoint of its own. */
+  private static final Set<Integer> STREAM_REFUSALS = Set.of(400, 403, 404, 405, 422, 501);
+
   private final ProviderConnection connection;
   private final ProviderRequester requester;
   private final RefusalCache.Refusals refusals;
@@ -62,6 +65,20 @@ final class ProviderInvocation {
 
   /** Returns the complete response. Every failure becomes the declared exception. */
   ReceivedResponse execute(ProviderOperation operation) throws ProviderCallException {
+    if (!operation.streams() && connection.timer().watchWholeResponse()) {
+      try {
+        return send(ProviderOperation.generate(operation.api(), operation.model(), true));
+      } catch (ProviderCallException e) {
+        // An error within a response may follow paid work, so only a refusal is sent again.
+        if (reader.isPresent() || !e.isRejection(STREAM_REFUSALS)) {
+          throw e;
+        }
+      }
+    }
+    return send(operation);
+  }
+
+  private ReceivedResponse send(ProviderOperation operation) throws ProviderCallException {
     long startedAt = System.nanoTime();
     try {
       Accepted accepted = openInKnownApi(forLlamaCpp(operation).orElse(operation));

@@ -23,6 +23,7 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.time.Duration;
@@ -230,6 +231,24 @@ class StreamForwardingTest {
     timeouts = new ModelTimeouts(Optional.empty(), brief, Optional.empty(), Optional.empty());
     assertThat(pingUntilDone(open("anthropic", ModelApi.CHAT)).detail())
         .isEqualTo("anthropic did not answer within PT0.2S");
+  }
+
+  @Test
+  void aStreamForAWholeResponseIsAssembledAndMayPauseAsLongAsItsFirstToken() throws Exception {
+    Optional<Duration> minute = Optional.of(Duration.ofMinutes(1));
+    timeouts =
+        new ModelTimeouts(minute, minute, Optional.of(Duration.ofNanos(1)), Optional.empty(), true);
+    var request = ProviderCalls.request(ModelApi.ANTHROPIC, STREAM.replace("true", "false"));
+    var call = ProviderCalls.call("anthropic/m", request, timeouts, Optional.of(client));
+    Future<ProviderResult<ObjectNode>> result = start(() -> models.forward(call));
+    server.accept().beginStream().send(MESSAGE_START + textDelta("Hi"));
+    assertThat(Blocking.awaitDone(result, Duration.ofMillis(300))).isFalse();
+    server.send(TOOL_USE).send(MESSAGE_END).endStream();
+
+    assertThat(answered(result.get()).body().path("content").findValuesAsText("type"))
+        .containsExactly("text", "tool_use");
+    assertThat(answered(result.get()).remainder()).isEmpty();
+    assertThat(client.sent).isEmpty();
   }
 
   private ModelAnswer.Failed pingUntilDone(Future<ProviderResult<ObjectNode>> result)
