@@ -46,10 +46,12 @@ function Simulate() {
   const [tool, setTool] = useState('')
   const [kind, setKind] = useState<'tool' | 'localTool'>('tool')
   const [given, give] = useState('{}')
-  const ask = useMutation({ mutationFn: async () => unwrap(gateway.POST('/v1/policies/simulate', { body: { principal: who.includes(':') ? who : `user:${who}`, roles: splitList(roles), [kind]: tool, ...(agent && { agent }), arguments: json(given) as Record<string, never> } })) })
+  const [endUser, setEndUser] = useState('')
+  const [facts, setFacts] = useState('')
+  const ask = useMutation({ mutationFn: async () => unwrap(gateway.POST('/v1/policies/simulate', { body: { principal: who.includes(':') ? who : `user:${who}`, roles: splitList(roles), [kind]: tool, ...(agent && { agent }), ...(endUser && { endUser }), facts: json(facts) as Record<string, never> | undefined, arguments: json(given) as Record<string, never> } })) })
   const said = ask.data
   return (
-    <Card title="Policy simulator" lead="See the decision for a call without executing it. Enter the roles of the caller’s API key or SSO login, because they are not looked up.">
+    <Card title="Policy simulator" lead="See the decision for a call without executing it. Enter the roles of the caller’s API key or SSO login, and the facts that rules read, because neither is looked up.">
       <form onSubmit={(event) => { event.preventDefault(); ask.mutate() }}>
         <Toolbar>
           <TextField value={who} onChange={setWho} isRequired><Label>Principal</Label><Input placeholder="user:carol" /></TextField>
@@ -61,6 +63,8 @@ function Simulate() {
           <TextField value={tool} onChange={setTool} isRequired><Label>Tool name</Label><Input placeholder={kind === 'tool' ? 'shop.refund' : 'Bash'} /></TextField>
           <TextField value={agent} onChange={setAgent}><Label>Agent (optional)</Label><Input /></TextField>
           <TextField value={given} onChange={give}><Label>Arguments (JSON)</Label><Input spellCheck={false} /></TextField>
+          <TextField value={endUser} onChange={setEndUser}><Label>End user (optional)</Label><Input /></TextField>
+          <TextField value={facts} onChange={setFacts}><Label>Facts (JSON, optional)</Label><Input spellCheck={false} placeholder='{"order": {"customer": "ann"}}' /></TextField>
           <Button type="submit" look="main" isDisabled={ask.isPending}>Simulate</Button>
         </Toolbar>
       </form>

@@ -68,7 +68,8 @@ function Shadow({ policy: { name, facts, rules } }: { policy: Policy }) {
   return (
     <>
       <h3>This policy would have changed {own.length || 'none'} of {countOf(data.calls, 'call')} {data.complete ? 'in the last seven days' : 'that were replayed'}</h3>
-      {!data.complete && !data.skipped && <p className="quiet">The replay reached a limit, so it does not cover all of the last seven days.</p>}
+      {data.warnings?.map(({ pointer, message }) => <p key={pointer + message}>A rule {message}</p>)}
+      {!data.complete && !data.skipped && !data.warnings && <p className="quiet">The replay reached a limit, so it does not cover all of the last seven days.</p>}
       {own.length > 0 && <Table label={`Calls that ${name} would have changed`} rows={own.slice(0, shown)} of={(call) => own.indexOf(call)} empty="" more={own.length > shown ? () => show(shown * 5) : undefined} columns={[
         { name: 'Call', show: ({ run, tool, at }) => <><Link to="/runs/$id" params={{ id: run }}>{tool}</Link><p className="quiet">{moment(at)}</p></> },
         { name: 'Arguments', show: (call) => <Value value={call.arguments} depth={2} /> },

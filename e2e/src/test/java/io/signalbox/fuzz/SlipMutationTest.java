@@ -79,8 +79,8 @@ class SlipMutationTest {
           "onSteered",
           "limits");
 
-  /** These hold a definition's own data or its retries, where such names protect nothing. */
-  private static final Set<String> OPAQUE = Set.of("properties", "script", "set", "as", "retry");
+  /** These hold a definition's own data, where such names protect nothing. */
+  private static final Set<String> OPAQUE = Set.of("properties", "script", "set", "as");
 
   /** No example of these kinds has a safeguard. */
   private static final String FURTHER_EXAMPLES =
@@ -186,7 +186,9 @@ class SlipMutationTest {
     for (var field : node.properties()) {
       // The only key of an entry in a list of tasks is the task's name.
       boolean isTaskName = node.size() == 1 && at.last() != null && at.last().mayMatchElement();
-      if (PROTECTIVE.contains(field.getKey()) && !isTaskName) {
+      // A catch has a condition of its own, so that of its retry is valid there too.
+      boolean isRetryCondition = at.toString().endsWith("/retry") && field.getKey().equals("when");
+      if (PROTECTIVE.contains(field.getKey()) && !isTaskName && !isRetryCondition) {
         found.add(at.appendProperty(field.getKey()));
       }
       if (!OPAQUE.contains(field.getKey())) {

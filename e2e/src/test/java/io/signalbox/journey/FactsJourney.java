@@ -119,7 +119,7 @@ class FactsJourney {
     admin
         .put(
             agent,
-            "{model: openai/m, tools: [%s], browser: {origins: ['https://shop.example']}}"
+            "{model: openai/m, tools: [%s], browser: {origins: ['https://shop.example'], results: ['*']}}"
                 .formatted(name))
         .expect(201);
     MODEL.answers(
@@ -134,6 +134,12 @@ class FactsJourney {
 
     ann.post(agent + "/sessions/one/messages", "content: Refund bob.").expect(200);
     assertThat(MODEL.lastPrompt()).contains(TELL).doesNotContain("Fraud", "secret", "policy:");
+    for (String route : List.of("/sessions/one/events", "/chat/one", "/ag-ui/one")) {
+      assertThat(ann.get(agent + route).expect(200).response().body())
+          .contains("Sorry.")
+          .doesNotContain("secret", "dollars", name + "_order");
+    }
+    ann.get("/v1/runs/any/history").expect(403);
 
     dollars.set(200);
     String approval =
@@ -239,6 +245,44 @@ class FactsJourney {
         .containsExactly("history", "history");
     assertThat(withHistory.path("complete").asBoolean()).isFalse();
     assertThat(MODEL.outside().received("/" + name + "/order")).hasSize(2);
+  }
+
+  @Test
+  void aTrialJudgesLaterFactsAndEditsAndNamesASlip() throws Exception {
+    admin.put("/v1/policies/" + name, policy("")).expect(201);
+    dollars.set(200);
+    refund("ann").expect(202);
+    JsonNode first = awaitApproval(200);
+    dollars.set(900);
+    decide(first, "approve");
+    JsonNode second = awaitApproval(900);
+    decide(second, "approve, arguments: {order: ann, amount: 450}");
+    admin.completed(second.path("run").asText());
+
+    String draft =
+        policy("name: " + name + ",")
+            .replace("rules: [", "rules: [{effect: deny, tools: [%s], when: '%s'},");
+    Eventually.get(
+        "the call is known",
+        () -> own(replay(draft.formatted(name, "true")), "changed"),
+        it -> it.size() == 1);
+    String amount = "has(arguments.amount) && arguments.amount > ";
+    for (String when : List.of("facts.order.dollars > 800", amount + 400)) {
+      assertThat(own(replay(draft.formatted(name, when)), "changed"))
+          .as(when)
+          .extracting(it -> it.at("/would/decision").asText())
+          .containsExactly("deny");
+    }
+    for (String when : List.of("facts.order.dollars > 900", amount + 450)) {
+      JsonNode same = replay(draft.formatted(name, when));
+      assertThat(own(same, "changed")).isEmpty();
+      assertThat(own(same, "skippedCalls")).isEmpty();
+      assertThat(same.has("warnings")).isFalse();
+    }
+    JsonNode misspelt = replay(draft.formatted(name + "x", "true"));
+    assertThat(misspelt.at("/warnings/0/pointer").asText())
+        .isEqualTo("/policies/0/rules/0/tools/0");
+    assertThat(misspelt.path("complete").asBoolean()).isFalse();
   }
 
   private JsonNode replay(String draft) throws Exception {

@@ -13,8 +13,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests correlated listening for several events, over HTTP and with the real tables. */
+/**
+ * Tests correlated listening for several events, over HTTP and with the real tables. It is longer
+ * than 600 lines because all cases share one publisher and its helpers.
+ */
 class ListenJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =
@@ -474,10 +479,10 @@ class ListenJourney {
 
   @Test
   void withTheSafeDefaultsAnEventOutlastsAWeekendForALoopAndForAChild() throws Exception {
-    client.deploy(
-        "later-child", "do: [{hear: {listen: {to: {one: {with: {type: later, subject: s}}}}}}]");
     client.put("/v1/access-settings", "{defaults: '0.7'}").expect(200);
     try {
+      client.deploy(
+          "later-child", "do: [{hear: {listen: {to: {one: {with: {type: later, subject: s}}}}}}]");
       client.deploy(
           "later",
           """
@@ -500,6 +505,44 @@ class ListenJourney {
         .isEqualTo(2);
     assertThat(number("select count(*) from inbox where id = 'later-3'")).isZero();
     client.post("/v1/runs/later-run/cancel", "{}").expect(202);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyTheSafeDefaultsKeepEventsForAJumpAndForAComputedChild(boolean safe) throws Exception {
+    String name = "jump-" + safe;
+    client
+        .put("/v1/access-settings", "{defaults: '%s'}".formatted(safe ? "0.7" : "0.6"))
+        .expect(200);
+    try {
+      client.deploy(
+          name + "-child",
+          "do: [{hear: {listen: {to: {one: {with: {type: %s, subject: s}}}}}}]".formatted(name));
+      client.deploy(
+          name,
+          """
+          do:
+            - gate: {listen: {to: {one: {with: {type: %1$s.go}}}}}
+            - child: {run: {workflow: {namespace: journey, name: '${ "%1$s-" + "child" }', version: 1.0.0}}}
+            - hear: {listen: {to: {one: {with: {type: %1$s.item}}}}}
+            - again: {switch: [{more: {when: '${ .more }', then: hear}}]}
+          """
+              .formatted(name));
+    } finally {
+      client.put("/v1/access-settings", "{defaults: '0.6'}").expect(200);
+    }
+    startFor(name, name + "-run", name);
+    publisher
+        .send(ExternalEventPublisher.event(name + "-1", name, "{}").put("subject", "s"))
+        .expect(202);
+    publisher.publish(name + "-2", name + ".item", "{}");
+    publisher.publish(name + "-3", "stray", "{}");
+    age(name, 5);
+
+    String count = "select count(*) from inbox where id in ('%1$s-1', '%1$s-2')".formatted(name);
+    assertThat(number(count)).isEqualTo(safe ? 2 : 0);
+    assertThat(number("select count(*) from inbox where id = '%s-3'".formatted(name))).isZero();
+    client.post("/v1/runs/" + name + "-run/cancel", "{}").expect(202);
   }
 
   @Test

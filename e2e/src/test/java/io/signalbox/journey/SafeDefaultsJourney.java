@@ -101,14 +101,73 @@ class SafeDefaultsJourney {
 
     Client.Reply copy = ann.put(toolPath("copy"), tool("/./pay?x=1", "")).expect(safe ? 403 : 201);
     assertThat(text(copy)).contains("get around the safeguards of the tool " + team + "-pay");
+    String alias = tool("/pay", "").replace("127.0.0.1", "localhost");
+    ann.put(toolPath("alias"), alias).expect(safe ? 403 : 201);
     Client.Reply weaker =
-        ann.put(toolPath("pay"), tool("/pay", "approvers: ['role:admin']"))
+        ann.put(
+                toolPath("pay"),
+                tool("/pay", "approvers: ['role:admin']\nconfirm: false\naction: null"))
             .expect(safe ? 403 : 201);
     assertThat(text(weaker)).contains("confirm", "action");
     ann.send("DELETE", toolPath("pay"), "").expect(safe ? 403 : 204);
     // Without the step, only an administrator removes approvers.
-    assertThat(text(lea.put(toolPath("pay"), tool("/pay", "")).expect(safe ? 201 : 403)))
-        .contains("approvers");
+    lea.put(toolPath("pay"), tool("/pay", "approvers: []\nconfirm: false\naction: null"))
+        .expect(safe ? 201 : 403);
+  }
+
+  @BothWays
+  void aSafeguardIsRemovedOnlyExplicitly(boolean safe, @TempDir Path folder) throws Exception {
+    useDefaults(safe);
+    String guarded = tool("/pay", "confirm: true\naction: {identity: [/order]}");
+    for (Client by : List.of(lea, admin)) {
+      lea.put(toolPath("pay"), guarded);
+      assertThat(text(by.put(toolPath("pay"), tool("/pay", "")).expect(safe ? 422 : 201)))
+          .contains("'confirm: false'", "'action: null'");
+    }
+
+    lea.put(toolPath("pay"), guarded).expect(safe ? 200 : 201);
+    CliSession cli = CliSession.of(admin, folder);
+    Path file = folder.resolve("tool.yaml");
+    String head = "kind: tool\nname: %s-pay\nspec:\n".formatted(team);
+    Files.writeString(file, head + tool("/pay", "confirm: false").indent(2));
+    CliSession.Outcome omitted = cli.run("resources", "apply", file, "--dry-run");
+    assertThat(omitted.exit() != 0).as(omitted.text()).isEqualTo(safe);
+    assertThat(omitted.text()).contains("'action: null'").doesNotContain("'confirm: false'");
+    Files.writeString(file, head + tool("/pay", "confirm: false\naction: null").indent(2));
+    assertThat(cli.run("resources", "apply", file).expect(0))
+        .contains("1 updated")
+        .doesNotContain("warning");
+    assertThat(cli.run("resources", "apply", file).expect(0)).contains("1 unchanged");
+    assertThat(text(admin.get(toolPath("pay")))).doesNotContain("confirm", "identity");
+  }
+
+  @BothWays
+  void aMemberCannotChangeTheToolOfAFact(boolean safe) throws Exception {
+    useDefaults(safe);
+    String read = "{kind: http, description: d, risk: %s, config: {url: '" + shop.url() + "/%s'}}";
+    ann.put(toolPath("pay"), tool("/pay", "")).expect(201);
+    ann.put(toolPath("get"), read.formatted("read", "first")).expect(201);
+    ann.put(toolPath("get"), read.formatted("read", "order")).expect(201);
+    admin
+        .put(
+            "/v1/policies/" + team,
+            "{facts: {order: {tool: %1$s-get}}, rules: [{effect: deny, tools: [%1$s-pay], when: facts.order.late}]}"
+                .formatted(team))
+        .expect(201);
+
+    for (String changed :
+        List.of(read.formatted("read", "other"), read.formatted("write", "order"))) {
+      assertThat(text(ann.put(toolPath("get"), changed).expect(safe ? 403 : 201)))
+          .contains("supplies a fact");
+    }
+    ann.send("DELETE", toolPath("get"), "").expect(safe ? 403 : 204);
+    if (safe) {
+      assertThat(text(lea.put(toolPath("get"), read.formatted("read", "other")).expect(201)))
+          .doesNotContain("warnings");
+      assertThat(text(lea.put(toolPath("get"), read.formatted("write", "other")).expect(201)))
+          .contains("not read-only");
+    }
+    admin.send("DELETE", "/v1/policies/" + team, "").expect(204);
   }
 
   @BothWays
@@ -431,6 +490,8 @@ class SafeDefaultsJourney {
         Map.of(
             "/config/approvers",
             tool.formatted(", approvers: ['role:admin']"),
+            "'maximum'",
+            tool.formatted("").replace("amount: {}", "amount: {maximun: 5}"),
             team + "-pya",
             policy.formatted("pya", "true"),
             "'amout'",
@@ -443,9 +504,42 @@ class SafeDefaultsJourney {
       assertThat(outcome.exit() != 0).as(outcome.text()).isEqualTo(safe);
       assertThat(outcome.text()).contains(slip.getKey());
     }
+    // The rule is written before the tool that gains its argument.
+    Files.writeString(
+        file,
+        tool.formatted("").replace("amount", "total")
+            + policy.formatted("pay", "arguments.total > 5"));
+    assertThat(cli.run("resources", "apply", file).expect(0)).contains("2 updated");
     String early = "{rules: [{effect: deny, tools: [%s-later]}]}".formatted(team);
     admin.put("/v1/policies/early-" + team, early).expect(safe ? 422 : 201);
     admin.put("/v1/policies/early-" + team + "?allowMissing=true", early).expect(safe ? 201 : 200);
+    String counts =
+        "{mode: shadow, rules: [{effect: deny, tools: [%1$s-pay], when: \"history.count('%1$s-%%s', duration('1h')) > 1\"}]}"
+            .formatted(team);
+    admin.put("/v1/policies/" + team, counts.formatted("pay")).expect(201);
+    assertThat(
+            text(
+                admin
+                    .put("/v1/policies/" + team, counts.formatted("pya"))
+                    .expect(safe ? 422 : 201)))
+        .contains("does not exist");
+    String guardrail = "{teams: [%s], checks: [{detector: secret, on: [input], action: block}]}";
+    assertThat(text(admin.put("/v1/guardrails/" + team, guardrail.formatted(team)).expect(201)))
+        .doesNotContain("warnings");
+    assertThat(
+            text(
+                admin
+                    .put("/v1/guardrails/" + team, guardrail.formatted("x" + team))
+                    .expect(safe ? 422 : 201)))
+        .contains("does not exist");
+    admin.send("DELETE", "/v1/guardrails/" + team, "").expect(204);
+    String undeclared =
+        "document: {dsl: '1.0.3', namespace: journey, name: %s-asks, version: '1.0.0'}\ndo: [%s]"
+            .formatted(team, asks("role:admin", ""));
+    assertThat(
+            text(admin.post("/v1/workflows", undeclared).expect(201))
+                .contains("does not say what a rejection"))
+        .isEqualTo(!safe);
     String indented =
         "document: {dsl: '1.0.3', namespace: journey, name: %s, version: '1.0.0'}\ndo: [{pay: {call: tool, with: {tool: %1$s-pay, arguments: {approval: {approvers: ['role:admin']}}}}}]"
             .formatted(team);
@@ -468,6 +562,12 @@ class SafeDefaultsJourney {
     admin.put("/v1/mcp-servers/" + team, server.formatted("pai")).expect(safe ? 422 : 200);
     admin.put("/v1/mcp-servers/" + team, server.formatted("pay")).expect(200);
     admin.get("/v1/tools/" + team + ".pay").expect(200);
+    String bare = "{transport: http, url: '%s/mcp'}".formatted(shop.url());
+    assertThat(text(admin.put("/v1/mcp-servers/" + team, bare).expect(safe ? 422 : 200)))
+        .contains("'approvers: []'");
+    admin
+        .put("/v1/mcp-servers/" + team, server.formatted("pay").replace("'role:admin'", ""))
+        .expect(200);
     admin.send("DELETE", "/v1/mcp-servers/" + team, "").expect(204);
   }
 

@@ -4045,6 +4045,7 @@ paths:
                 required: [runs, calls, different, complete, changed]
                 properties:
                   skipped: {type: integer, description: "The number of calls that cannot be judged, because their arguments were not kept whole or their rules need values that were not recorded. Absent if there are none."}
+                  warnings: {type: array, description: "The slips of the given policies, such as a tool that does not exist. With any, `complete` is false.", items: {type: object, required: [pointer, message], properties: {pointer: {type: string}, message: {type: string}}}}
                   skippedCalls:
                     type: array
                     maxItems: 1000
@@ -6419,7 +6420,7 @@ components:
               confirm: {type: boolean, description: "Whether the end user must confirm each call in a chat, before any approval."}
               failsWhen: {type: string, description: "A jq condition on the result, such as `.ok == false`. If it is true, the call has failed without an effect."}
               taint: {$ref: "#/components/schemas/ToolTaint"}
-              action: {$ref: "#/components/schemas/ActionDeclaration"}
+              action: {description: "`null` removes the action of the previous version.", anyOf: [{$ref: "#/components/schemas/ActionDeclaration"}, {type: "null"}]}
     OpenApiServiceDefinition:
       allOf: [{$ref: "#/components/schemas/OpenApiServiceSettings"}]
       required: [operations]
@@ -6500,7 +6501,7 @@ components:
               confirm: {type: boolean, description: "Whether the end user must confirm each call in a chat, before any approval."}
               failsWhen: {type: string, description: "A jq condition on the result, such as `.ok == false`. If it is true, the call has failed without an effect."}
               taint: {$ref: "#/components/schemas/ToolTaint"}
-              action: {$ref: "#/components/schemas/ActionDeclaration"}
+              action: {description: "`null` removes the action of the previous version.", anyOf: [{$ref: "#/components/schemas/ActionDeclaration"}, {type: "null"}]}
     McpServer:
       type: object
       required: [name, transport, digest, health, changes]
@@ -6625,7 +6626,7 @@ components:
         confirm: {type: boolean, description: "Whether the end user must confirm each call in a chat, before any approval."}
         taint: {$ref: "#/components/schemas/ToolTaint"}
         failsWhen: {type: string, description: "A jq condition on the result, such as `.ok == false`. If it is true, the call has failed without an effect."}
-        action: {$ref: "#/components/schemas/ActionDeclaration"}
+        action: {description: "`null` removes the action of the previous version.", anyOf: [{$ref: "#/components/schemas/ActionDeclaration"}, {type: "null"}]}
         connector: {type: string, pattern: "^[A-Za-z0-9._-]{1,128}$", description: "The connector that executes the calls inside a private network. If omitted, the gateway executes them."}
         waitWhileDown: {type: string, description: "How long a call waits while the service is down, as an ISO 8601 duration of at most `P1D`."}
         fuse:

@@ -46,8 +46,7 @@ public final class SchedulesCommand extends ServerCommand {
           "/v1/schedules/%s/%s/adopt"
               .formatted(CliPathEncoder.encode(parts[0]), CliPathEncoder.encode(parts[1]));
       JsonNode adopted = client.post(path, CliJson.object());
-      return showLine(
-          adopted, JsonText.fill(adopted, "The schedule of {id} now runs for {runsFor}."));
+      return showLine(adopted, JsonText.fill(adopted, "The workflow {id} now runs for {runsFor}."));
     }
   }
 }

@@ -97,7 +97,7 @@ public record OpenApiServiceKind(OpenApiDocumentImporter importer, SecretUseChec
   @Override
   public List<Slip> findSlips(
       ResourceContext context, String name, Spec spec, JsonNode definition) {
-    return findDropped(context, name, definition);
+    return findDropped(context, name, definition, spec.service().operations()::contains);
   }
 
   @Override

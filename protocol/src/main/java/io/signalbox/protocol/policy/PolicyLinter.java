@@ -10,7 +10,7 @@ public interface PolicyLinter {
   /**
    * Returns the warnings for a policy in the form that the API takes.
    *
-   * @param schemas returns the JSON Schema of a tool's arguments, or a missing node
+   * @param tools returns the definition of a tool, or a missing node
    */
-  List<ValidationError> findWarnings(JsonNode policy, Function<String, JsonNode> schemas);
+  List<ValidationError> findWarnings(JsonNode policy, Function<String, JsonNode> tools);
 }

@@ -31,6 +31,8 @@ import java.util.stream.Stream;
 public final class ReferenceExtractor {
   private static final Pattern ROLE_TEST =
       Pattern.compile("['\"]([A-Za-z0-9._-]{1,128})['\"]\\s+in\\s+principal\\.roles");
+  private static final Pattern HISTORY_TOOL =
+      Pattern.compile("\\bhistory\\.(?:count|sum)\\(\\s*['\"]([^'\"]+)['\"]");
   private static final Pattern PERMISSION =
       Pattern.compile("(tool|agent|model|memory:knowledge):(.+):[a-z*]+");
 
@@ -203,6 +205,7 @@ public final class ReferenceExtractor {
 
   private void safeguard(Place rule) {
     found.needs(ResourceId.AGENT, rule.at("agents"));
+    found.needs(Team.KIND, rule.at("teams"));
     if (!rule.at("tools").value().path(0).asText().equals(TaintRule.NO_TOOL)) {
       found.tools(rule.at("tools"), Relation.SELECTS);
     }
@@ -238,6 +241,12 @@ public final class ReferenceExtractor {
     Place when = rule.at("when");
     var tests = ROLE_TEST.matcher(when.text()).results();
     tests.forEach(it -> found.add(ResourceId.ROLE, when.part(it.group(1)), Relation.MENTIONS));
+    if (rule.at("localTools").each().isEmpty()) {
+      HISTORY_TOOL
+          .matcher(when.text())
+          .results()
+          .forEach(it -> found.tools(when.part(it.group(1)), Relation.NEEDS));
+    }
   }
 
   /** Reads the tasks of a workflow, and never the data in them. */

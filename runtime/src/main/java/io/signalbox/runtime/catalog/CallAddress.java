@@ -51,7 +51,11 @@ public record CallAddress(String host, int port, String path) {
   }
 
   boolean hasOriginOf(CallAddress other) {
-    return host.equals(other.host) && port == other.port;
+    return port == other.port && (host.equals(other.host) || (isLoopback() && other.isLoopback()));
+  }
+
+  private boolean isLoopback() {
+    return host.matches("localhost|127(\\.\\d+){3}|\\[::1]");
   }
 
   /** Returns whether both can name one resource. A placeholder stands for any segment. */

@@ -238,7 +238,7 @@ public record GuardedTools(
     boolean isVisible =
         owners.allowsUse(Visibility.ofTeam(reader), new ResourceId(ResourceId.TOOL, guard.name()))
             || Owner.ADMINISTRATORS.equals(reader);
-    return "This call could get around the safeguards of %s, which reserves its address or its credential."
+    return "This call could get around the safeguards of %s, which reserves its address, the writes to its host or its credential."
         .formatted(isVisible ? "the tool " + guard.name() : "another team's tool");
   }
 }

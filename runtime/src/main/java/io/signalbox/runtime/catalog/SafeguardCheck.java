@@ -20,11 +20,14 @@ import io.signalbox.protocol.catalog.Catalog.Saved;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.connection.UpstreamAccess;
+import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolTaint;
 import io.signalbox.runtime.definition.DefinitionDigests;
+import io.signalbox.runtime.policy.condition.CompiledPolicy;
+import io.signalbox.runtime.policy.condition.LookupRule;
 import io.signalbox.runtime.publication.DefinitionKey;
 import io.signalbox.runtime.publication.PublicationGate;
 import java.sql.Connection;
@@ -147,7 +150,8 @@ final class SafeguardCheck {
     GuardedTools after = before.with(tool, ownership, vouchers);
     // Only a lead can delete a guarded tool with the safe defaults, so a deleted one binds nobody.
     Optional<ToolDefinition> guarded =
-        Optional.ofNullable(rules.tools().get(tool.name())).filter(before::isGuarded);
+        Optional.ofNullable(rules.tools().get(tool.name()))
+            .filter(it -> before.isGuarded(it) || suppliesFact(it, rules));
     List<String> changed =
         guarded
             .flatMap(_ -> stored)
@@ -157,13 +161,25 @@ final class SafeguardCheck {
     List<String> findings = new ArrayList<>();
     if (!changed.isEmpty()) {
       findings.add(
-          "This changes %s of the tool %s, which has safeguards. Have a lead of its team or an administrator save it."
-              .formatted(String.join(", ", changed), tool.name()));
+          "This changes %s of the tool %s, which %s. Have a lead of its team or an administrator save it."
+              .formatted(String.join(", ", changed), tool.name(), describeGuard(tool, rules)));
     }
+    Optional<String> lostFact =
+        LookupRule.findObstacle(tool)
+            .filter(_ -> suppliesFact(tool, rules))
+            .filter(_ -> guarded.flatMap(LookupRule::findObstacle).isEmpty())
+            .map(
+                it ->
+                    "The tool %s supplies a fact to a policy, and no longer can because %s. The rules that read the fact then restrict every call."
+                        .formatted(tool.name(), it));
+    boolean mayLoseFact = answersFor(by, ownership);
+    lostFact.filter(_ -> !mayLoseFact).ifPresent(findings::add);
+    Stream<String> accepted = lostFact.filter(_ -> mayLoseFact).stream();
     after.checkTool(tool).ifPresent(findings::add);
     if (!rules.hasSafeDefaults()) {
-      return findings.stream()
-          .map(it -> "The safe defaults would refuse this definition. " + it)
+      return Stream.concat(
+              accepted,
+              findings.stream().map(it -> "The safe defaults would refuse this definition. " + it))
           .toList();
     }
     if (!findings.isEmpty()) {
@@ -181,11 +197,23 @@ final class SafeguardCheck {
             .map(ToolDefinition::name)
             .sorted()
             .toList();
-    return stopped.isEmpty()
-        ? List.of()
-        : List.of(
-            "These tools could get around the safeguards of this one, so their calls are refused until a lead or an administrator saves them: %s."
-                .formatted(String.join(", ", stopped)));
+    String warning =
+        "These tools could get around the safeguards of this one, so their calls are refused until a lead or an administrator saves them: %s."
+            .formatted(String.join(", ", stopped));
+    return Stream.concat(accepted, Stream.of(warning).filter(_ -> !stopped.isEmpty())).toList();
+  }
+
+  /** Such a tool decides what an enforced policy permits. It reserves no address. */
+  private static boolean suppliesFact(ToolDefinition tool, TenantRules rules) {
+    return rules.accessRules().policies().all().stream()
+        .map(CompiledPolicy::policy)
+        .filter(Policy::enforced)
+        .flatMap(it -> it.facts().values().stream())
+        .anyMatch(it -> it.tool().equals(tool.name()));
+  }
+
+  private static String describeGuard(ToolDefinition tool, TenantRules rules) {
+    return suppliesFact(tool, rules) ? "supplies a fact to a policy" : "has safeguards";
   }
 
   /**
@@ -213,11 +241,11 @@ final class SafeguardCheck {
         rules.accessRules().owners().ownershipOf(new ResourceId(ResourceId.TOOL, name));
     if (rules.hasSafeDefaults()
         && tool != null
-        && GuardedTools.of(rules).isGuarded(tool)
+        && (GuardedTools.of(rules).isGuarded(tool) || suppliesFact(tool, rules))
         && !answersFor(by, ownership)) {
       throw refuseGuarded(
-          "The tool %s has safeguards. Have a lead of its team or an administrator delete it."
-              .formatted(name));
+          "The tool %s %s. Have a lead of its team or an administrator delete it."
+              .formatted(name, describeGuard(tool, rules)));
     }
   }
 

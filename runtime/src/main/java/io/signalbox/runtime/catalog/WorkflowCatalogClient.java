@@ -6,11 +6,9 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.WorkflowRef;
-import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
-import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.catalog.Catalog.Found;
 import io.signalbox.protocol.catalog.Catalog.Page;
 import io.signalbox.protocol.catalog.Catalog.Saved;
@@ -138,9 +136,21 @@ record WorkflowCatalogClient(CatalogClient client, NodeCatalog node) implements 
             _ ->
                 node.reader.readStored(definition)
                         instanceof DefinitionReadResult.Valid(WorkflowDefinition valid)
-                    ? DefinitionLinter.findWarnings(
-                        valid, Blocking.join(node.catalogs.load(tenant)).rules())
+                    ? findWarnings(tenant, valid)
                     : List.of());
+  }
+
+  /** A deployed version keeps the defaults with which it was deployed. */
+  private List<ValidationError> findWarnings(String tenant, WorkflowDefinition read) {
+    TenantRules rules = Blocking.join(node.catalogs.load(tenant)).rules();
+    WorkflowDefinition definition =
+        rules.hasSafeDefaults()
+            ? Blocking.join(
+                node.definitions()
+                    .byDigest(tenant, read.digest())
+                    .exceptionally(_ -> WorkflowDeployer.asIfDeployed(read, "", rules)))
+            : read;
+    return DefinitionLinter.findWarnings(definition, rules);
   }
 
   @Override
@@ -202,12 +212,11 @@ record WorkflowCatalogClient(CatalogClient client, NodeCatalog node) implements 
                   ResourceId.workflow(definition.ref().namespace(), definition.ref().name()));
               TenantRules rules = Blocking.join(node.catalogs.load(request.by().tenant())).rules();
               // A dry run calls nothing, so it has the meaning of a deployment without its limits.
-              var unlimited =
-                  new WorkflowAuthor(
-                      Caller.named(request.by().id()), Optional.empty(), false, true);
-              var author = Optional.of(unlimited).filter(_ -> rules.hasSafeDefaults());
               return Blocking.join(
-                  node.dryRuns.dryRun(request, definition.deployedBy(author), rules));
+                  node.dryRuns.dryRun(
+                      request,
+                      WorkflowDeployer.asIfDeployed(definition, request.by().id(), rules),
+                      rules));
             });
   }
 }

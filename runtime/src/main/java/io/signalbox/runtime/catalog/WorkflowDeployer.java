@@ -9,6 +9,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Teams;
@@ -115,9 +116,18 @@ final class WorkflowDeployer {
         read instanceof DefinitionReadResult.Valid(WorkflowDefinition definition)
             ? Stream.concat(
                     ToolArgumentLinter.findWarnings(definition, known.rules(), isVisible).stream(),
-                    DefinitionLinter.findWarnings(definition, known.rules()).stream())
+                    DefinitionLinter.findWarnings(
+                        asIfDeployed(definition, "", known.rules()), known.rules())
+                        .stream())
                 .toList()
             : List.of());
+  }
+
+  /** Gives a definition the meaning that a deployment would give it now, without any limits. */
+  static WorkflowDefinition asIfDeployed(
+      WorkflowDefinition definition, String by, TenantRules rules) {
+    var unlimited = new WorkflowAuthor(Caller.named(by), Optional.empty(), false, true);
+    return definition.deployedBy(Optional.of(unlimited).filter(_ -> rules.hasSafeDefaults()));
   }
 
   /** Finds masks, which a definition has if it was fetched without the right to see credentials. */

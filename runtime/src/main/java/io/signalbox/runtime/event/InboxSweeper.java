@@ -7,6 +7,7 @@ import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.EventCorrelation;
 import io.signalbox.protocol.definition.EventFilter;
+import io.signalbox.protocol.definition.FlowDirective;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
@@ -282,41 +283,36 @@ record InboxSweeper(Database database, DefinitionCache definitions, EventSetting
     return database.callBlocking(it -> Sql.query(it, sql, OpenRun::read, tenant)).stream()
         .flatMap(
             run ->
-                filtersOf(tenant, run.digest, new HashSet<>()).stream()
+                filtersOf(tenant, run.digest, false, new HashSet<>()).stream()
+                    .distinct()
                     .map(it -> new Candidate(run, it)))
         .toList();
   }
 
   /**
    * Returns the filters whose earlier events a run can get. With the safe defaults, these include
-   * those of its loops and of the children that it names.
+   * those of the tasks that it may repeat and of the children that it may start.
    */
-  private List<EventFilter> filtersOf(String tenant, String digest, Set<String> seen) {
+  private List<EventFilter> filtersOf(
+      String tenant, String digest, boolean isChild, Set<String> seen) {
     try {
       WorkflowDefinition definition =
           definitions.byDigest(tenant, digest).toCompletableFuture().join();
       List<EventFilter> filters = new ArrayList<>();
       for (WorkflowStep step : definition.steps().values()) {
-        if (step.task() instanceof WorkflowTask.Listen listen) {
-          boolean repeats = definition.hasSafeDefaults() && isInLoop(definition, step);
+        if (step.task() instanceof WorkflowTask.Listen listen
+            && (!isChild || definition.hasSafeDefaults())) {
+          boolean repeats = definition.hasSafeDefaults() && mayRepeat(definition, step);
           Stream.concat(Stream.of(listen.to()), listen.to().untilHeard().stream())
               .flatMap(it -> it.filters().stream())
               .filter(
                   it -> repeats || it.correlate().isPresent() || it.with().containsKey("subject"))
               .forEach(it -> filters.add(withoutRunValues(it)));
-        } else if (definition.hasSafeDefaults()
-            && step.task() instanceof WorkflowTask.Call(CallKind kind, JsonNode with)
+        } else if (step.task() instanceof WorkflowTask.Call(CallKind kind, JsonNode with)
             && kind == CallKind.WORKFLOW) {
-          definitions
-              .resolve(
-                  tenant,
-                  with.path("namespace").asText(),
-                  with.path("name").asText(),
-                  with.path("version").asText())
-              .toCompletableFuture()
-              .join()
-              .filter(it -> seen.add(it.digest()))
-              .ifPresent(it -> filters.addAll(filtersOf(tenant, it.digest(), seen)));
+          findChildren(tenant, with).stream()
+              .filter(seen::add)
+              .forEach(it -> filters.addAll(filtersOf(tenant, it, true, seen)));
         }
       }
       return filters;
@@ -328,12 +324,58 @@ record InboxSweeper(Database database, DefinitionCache definitions, EventSetting
     }
   }
 
-  private static boolean isInLoop(WorkflowDefinition definition, WorkflowStep step) {
-    return definition.steps().values().stream()
-        .anyMatch(
+  /** Returns the digests of the versions that a task may start. A computed part can be any. */
+  private List<String> findChildren(String tenant, JsonNode with) {
+    List<String> parts =
+        Stream.of("namespace", "name", "version")
+            .map(it -> with.path(it).asText())
+            .map(it -> Expressions.isExpression(it) ? "" : it)
+            .toList();
+    if (!parts.contains("")) {
+      var child = definitions.resolve(tenant, parts.get(0), parts.get(1), parts.get(2));
+      return child.toCompletableFuture().join().stream().map(it -> it.digest()).toList();
+    }
+    String sql =
+        """
+        select distinct digest from resource where tenant = ? and kind = 'workflow' and deleted_at is null
+           and ? in ('', namespace) and ? in ('', name) and ? in ('', 'latest', version)
+        """;
+    return database
+        .call(
             it ->
-                it.task() instanceof WorkflowTask.For
-                    && step.pointer().startsWith(it.pointer() + "/"));
+                Sql.query(
+                    it,
+                    sql,
+                    row -> row.getString("digest"),
+                    tenant,
+                    parts.get(0),
+                    parts.get(1),
+                    parts.get(2)))
+        .toCompletableFuture()
+        .join();
+  }
+
+  /** A jump anywhere in the definition counts, and so does any call of a function. */
+  private static boolean mayRepeat(WorkflowDefinition definition, WorkflowStep step) {
+    return !step.pointer().startsWith("/do/")
+        || definition.steps().values().stream()
+            .anyMatch(
+                it ->
+                    jumps(it)
+                        || (step.pointer().startsWith(it.pointer() + "/") && repeatsBody(it)));
+  }
+
+  private static boolean jumps(WorkflowStep step) {
+    return step.then() instanceof FlowDirective.Goto
+        || (step.task() instanceof WorkflowTask.Switch(var cases)
+            && cases.stream().anyMatch(it -> it.then() instanceof FlowDirective.Goto));
+  }
+
+  private static boolean repeatsBody(WorkflowStep step) {
+    return step.task() instanceof WorkflowTask.For
+        || step.task() instanceof WorkflowTask.Mapping
+        || step.task() instanceof WorkflowTask.Listen
+        || step.source().path("catch").has("retry");
   }
 
   private static EventFilter withoutRunValues(EventFilter filter) {

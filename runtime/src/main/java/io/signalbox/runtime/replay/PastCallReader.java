@@ -20,11 +20,14 @@ import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Reads a run's tool calls and their policy decisions from its journal. It has no side effects. */
@@ -35,6 +38,9 @@ final class PastCallReader {
   private final Map<Long, RunEvent.ToolRequested> lookups = new HashMap<>();
   private final ListMultimap<Long, CallFacts.Result> results = ArrayListMultimap.create();
   private final Map<Long, CallFacts> facts = new HashMap<>();
+  private final Map<Long, JsonNode> shownFacts = new HashMap<>();
+  private final ListMultimap<Long, Revision> revisions = ArrayListMultimap.create();
+  private final Set<Long> undecidedEdits = new HashSet<>();
   private RunState state = RunState.UNSTARTED;
 
   /** The rule that the previous event answered with a standing grant. */
@@ -130,11 +136,35 @@ final class PastCallReader {
           facts);
     }
 
+    private Call revised(Revision it) {
+      return new Call(
+          run,
+          task,
+          agent,
+          tool,
+          it.edit.orElse(arguments),
+          at,
+          it.refusedBy.isPresent() ? "deny" : decision,
+          it.refusedBy.map(List::of).orElse(rules),
+          local,
+          requester,
+          start,
+          it.facts);
+    }
+
     Call with(Optional<RunStartInfo> known, CallFacts read) {
       return new Call(
           run, task, agent, tool, arguments, at, decision, rules, local, requester, known, read);
     }
   }
+
+  /**
+   * A call as it was first decided, and as it was decided again after an edit or with new facts.
+   */
+  record Decisions(Call first, List<Call> later) {}
+
+  /** What had changed when a call was decided again. */
+  private record Revision(Optional<JsonNode> edit, CallFacts facts, Optional<String> refusedBy) {}
 
   /** The run as the policies saw it when one event batch was decided. */
   private record Moment(PolicyRequest.Run run, Instant at) {
@@ -170,7 +200,7 @@ final class PastCallReader {
    *
    * @param withRequesters whether to keep what the agents had read
    */
-  static List<Call> of(String run, List<RunEventBatch> batches, boolean withRequesters) {
+  static List<Decisions> of(String run, List<RunEventBatch> batches, boolean withRequesters) {
     PastCallReader reader = new PastCallReader(run);
     for (RunEventBatch batch : batches) {
       RunState before = reader.state;
@@ -181,14 +211,15 @@ final class PastCallReader {
         reader.readRequesters(batch, before);
       }
     }
-    return reader.calls.entrySet().stream()
-        .map(
-            it ->
-                it.getValue()
-                    .with(
-                        reader.state.begun(),
-                        reader.facts.getOrDefault(it.getKey(), CallFacts.UNREAD)))
-        .toList();
+    List<Decisions> found = new ArrayList<>();
+    reader.calls.forEach(
+        (id, call) -> {
+          Call first =
+              call.with(reader.state.begun(), reader.facts.getOrDefault(id, CallFacts.UNREAD));
+          found.add(
+              new Decisions(first, reader.revisions.get(id).stream().map(first::revised).toList()));
+        });
+    return found;
   }
 
   private void readRequesters(RunEventBatch batch, RunState start) {
@@ -232,7 +263,11 @@ final class PastCallReader {
       } else if (event instanceof RunEvent.JobAsked it && it.about().has(JobActions.FIELD)) {
         calls.computeIfPresent(it.id(), (_, call) -> call.asAction());
       } else if (event instanceof RunEvent.CallJudged it) {
+        readRevision(it);
         readDecision(it, moment, startInfo.get());
+      } else if (event instanceof RunEvent.ApprovalDecided it && it.arguments().isPresent()) {
+        undecidedEdits.add(it.id());
+        revisions.put(it.id(), new Revision(it.arguments(), CallFacts.UNREAD, Optional.empty()));
       } else if (event instanceof RunEvent.ApprovalRequested it && it.tool().isPresent()) {
         readApproval(it, moment);
       } else if (event instanceof RunEvent.CallHeld it && !it.approvalRules().isEmpty()) {
@@ -245,6 +280,26 @@ final class PastCallReader {
         calls.putIfAbsent(
             it.id(), moment.call(it.task(), "", name, it.arguments(), "allow", rules));
       }
+    }
+  }
+
+  /** Reads a further decision on a call, if it follows an edit or has read the facts again. */
+  private void readRevision(RunEvent.CallJudged event) {
+    long id = event.id();
+    List<Revision> earlier = revisions.get(id);
+    Optional<JsonNode> edit = earlier.isEmpty() ? Optional.empty() : earlier.getLast().edit;
+    boolean followsEdit = undecidedEdits.remove(id);
+    Optional<JsonNode> shown = event.facts().map(it -> shownFacts.put(id, it));
+    boolean hasNewFacts =
+        shown.isPresent() && (results.containsKey(id) || !shown.equals(event.facts()));
+    if (followsEdit) {
+      earlier.removeLast();
+    }
+    if (followsEdit || hasNewFacts) {
+      var refusedBy = Optional.of(event.rule()).filter(_ -> event.verdict().equals("refused"));
+      var read =
+          new CallFacts.Read(facts.containsKey(id) ? results.removeAll(id) : results.get(id));
+      revisions.put(id, new Revision(edit, read, refusedBy));
     }
   }
 

@@ -64,9 +64,10 @@ public final class PolicyReplayer {
     for (String run : more ? runs.subList(0, request.runs()) : runs) {
       List<RunEventBatch> batches = new ArrayList<>();
       truncatedRuns += readJournal(keys, connection, new RunId(tenant, run), batches) ? 0 : 1;
-      for (PastCallReader.Call call :
+      for (PastCallReader.Decisions decisions :
           PastCallReader.of(run, batches, !request.taintRules().isEmpty())) {
-        var verdict = PolicyDecisionDiff.judge(call, rules, request.taintRules());
+        PastCallReader.Call call = decisions.first();
+        var verdict = PolicyDecisionDiff.judge(decisions, rules, request.taintRules());
         if (verdict.omitted().isPresent()) {
           skipped++;
           if (skippedCalls.size() < MAX_DIFFERENCES) {
@@ -152,7 +153,30 @@ public final class PolicyReplayer {
     record Verdict(Optional<ObjectNode> difference, Optional<String> omitted) {}
 
     /**
-     * Judges a call.
+     * Returns a call's first difference, or else the first reason why one is not known. A call that
+     * went on after a later decision differs there only if it would have been restricted more.
+     */
+    static Verdict judge(PastCallReader.Decisions call, TenantRules rules, List<TaintRule> tried) {
+      List<Verdict> verdicts = new ArrayList<>(List.of(judge(call.first(), rules, tried)));
+      for (PastCallReader.Call later : call.later()) {
+        Verdict verdict = judge(later, rules, tried);
+        if (later.decision().equals("deny")
+            || verdict
+                .difference()
+                .filter(it -> isWeaker(it.at("/would/decision").asText(), later.decision()))
+                .isEmpty()) {
+          verdicts.add(verdict);
+        }
+      }
+      return verdicts.stream()
+          .filter(it -> it.difference().isPresent())
+          .findFirst()
+          .or(() -> verdicts.stream().filter(it -> it.omitted().isPresent()).findFirst())
+          .orElse(verdicts.getFirst());
+    }
+
+    /**
+     * Judges one decision on a call.
      *
      * @param tried the rules with standing plans, whose calls are judged with what the agent had
      *     read

@@ -36,6 +36,7 @@ class SafeRetriesTest {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   private final List<HttpExchange> requests = new CopyOnWriteArrayList<>();
+  private final List<String> bodies = new CopyOnWriteArrayList<>();
   private final HttpServer server;
   private final String url;
 
@@ -82,6 +83,18 @@ class SafeRetriesTest {
     assertThat(error.getClass().getSimpleName()).isEqualTo(type + "Exception");
     assertThat(error.code()).isEqualTo("some_code");
     assertThat(requests).hasSize(1);
+  }
+
+  @Test
+  void anUnknownWriteIsResentOnlyOnRequest() {
+    var client =
+        answering(
+            problem(409, "resend_unconfirmed", 0), json("{\"id\":\"r\",\"status\":\"running\"}"));
+    assertThatThrownBy(() -> client.run("r").retry()).isInstanceOf(ConflictException.class);
+    assertThat(client.run("r").retryResendingUnknown().status())
+        .isEqualTo(RunHandle.Status.RUNNING);
+    assertThat(bodies).containsExactly("{}", "{\"resendUnknown\":true}");
+    assertThat(requests.getLast().getRequestURI()).hasPath("/v1/runs/r/retry");
   }
 
   @Test
@@ -184,7 +197,7 @@ class SafeRetriesTest {
     server.createContext(
         "/",
         exchange -> {
-          exchange.getRequestBody().readAllBytes();
+          bodies.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
           requests.add(exchange);
           handlers[Math.min(requests.size(), handlers.length) - 1].handle(exchange);
         });

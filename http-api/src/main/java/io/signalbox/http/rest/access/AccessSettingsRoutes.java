@@ -263,6 +263,7 @@ public record AccessSettingsRoutes(ModuleClients modules, AuditArchive audit, In
     int more = losses.size() - MAX_REASONS;
     return "It could no longer "
         + losses.stream().limit(MAX_REASONS).collect(Collectors.joining(", or "))
-        + (more > 0 ? ", or make %d other kinds of request.".formatted(more) : ".");
+        + (more > 0 ? ", or make %d other kinds of request.".formatted(more) : ".")
+        + " Put its holder into the owning team, or give it a role.";
   }
 }

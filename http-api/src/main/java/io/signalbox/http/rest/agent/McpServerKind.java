@@ -108,10 +108,13 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
   @Override
   public List<Slip> findSlips(
       ResourceContext context, String name, McpServerDefinition server, JsonNode definition) {
-    Stream<Slip> unmatched =
+    List<McpServerStatus> stored =
         join(servers(context).list(context.tenant(), Optional.empty())).stream()
-            .filter(
-                it -> it.server().name().equals(name) && it.server().reach().equals(server.reach()))
+            .filter(it -> it.server().name().equals(name))
+            .toList();
+    Stream<Slip> unmatched =
+        stored.stream()
+            .filter(it -> it.server().reach().equals(server.reach()))
             .flatMap(it -> it.unmatchedSafeguardsOf(server).stream())
             .map(
                 it ->
@@ -119,7 +122,10 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
                         JsonPointer.compile("/tools").appendProperty(it).toString(),
                         UNKNOWN_TOOL,
                         true));
-    return Stream.concat(unmatched, findDropped(context, name, definition).stream()).toList();
+    List<String> unknown =
+        stored.stream().flatMap(it -> it.unmatchedSafeguards().stream()).toList();
+    List<Slip> dropped = findDropped(context, name, definition, it -> !unknown.contains(it));
+    return Stream.concat(unmatched, dropped.stream()).toList();
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.SimilarNames;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.approval.ApprovalPolicy;
@@ -32,6 +33,7 @@ import io.signalbox.protocol.tool.ToolHealth;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.protocol.tool.ToolTaint;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -59,6 +61,12 @@ public record ToolKind(
       "set config.credential to {secret: NAME}, or"
           + " configure the credential under signalbox.agents.tools.credentials and name it in"
           + " config.credential";
+  private static final List<String> CONSTRAINTS =
+      List.of(
+          ("type enum const required properties additionalProperties items pattern minimum maximum"
+                  + " exclusiveMinimum exclusiveMaximum multipleOf minLength maxLength minItems maxItems uniqueItems")
+              .split(" "));
+  private static final int MAX_MISSPELT = 20;
   private static final Pattern FIXED_ORIGIN = Pattern.compile("https?://[^/?#{}]+([/?#].*)?");
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
@@ -167,7 +175,41 @@ public record ToolKind(
   @Override
   public List<Slip> findSlips(
       ResourceContext context, String name, ToolDefinition tool, JsonNode definition) {
-    return findDropped(context, name, definition);
+    return Stream.concat(
+            findDropped(context, name, definition, _ -> true).stream(),
+            findMisspelt(JsonPointer.compile("/parameters"), tool.parameters()).stream())
+        .toList();
+  }
+
+  /** Finds the misspelt constraints of a JSON Schema, which a validator ignores. */
+  private static List<Slip> findMisspelt(JsonPointer at, JsonNode schema) {
+    List<Slip> found = new ArrayList<>();
+    schema.forEachEntry(
+        (keyword, value) -> {
+          JsonPointer own = at.appendProperty(keyword);
+          switch (keyword) {
+            case "properties", "$defs" ->
+                value.forEachEntry(
+                    (name, it) -> found.addAll(findMisspelt(own.appendProperty(name), it)));
+            case "items", "additionalProperties" -> found.addAll(findMisspelt(own, value));
+            case "allOf", "anyOf", "oneOf" -> {
+              for (int i = 0; i < value.size(); i++) {
+                found.addAll(findMisspelt(own.appendIndex(i), value.path(i)));
+              }
+            }
+            default ->
+                SimilarNames.closest(keyword, CONSTRAINTS, 1)
+                    .filter(it -> !it.equals(keyword))
+                    .ifPresent(
+                        it ->
+                            found.add(
+                                new Slip(
+                                    own.toString(),
+                                    "has no effect; did you mean '" + it + "'?",
+                                    true)));
+          }
+        });
+    return found.stream().limit(MAX_MISSPELT).toList();
   }
 
   @Override

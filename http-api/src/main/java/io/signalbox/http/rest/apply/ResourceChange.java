@@ -67,7 +67,7 @@ record ResourceChange(
       return this;
     }
     try {
-      Slip.refuse(ReferenceChecker.slipsOf(kind, after.orElseThrow(), findings, false));
+      Slip.refuse(ReferenceChecker.slipsOf(kind, after.orElseThrow(), findings));
     } catch (RefusalException refusal) {
       return new ResourceChange(
           kind, name, action, before, after, List.of(), warnings, Optional.of(toProblem(refusal)));

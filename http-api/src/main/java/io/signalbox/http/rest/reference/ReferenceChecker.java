@@ -98,35 +98,30 @@ public record ReferenceChecker(
     boolean isPolicy = id.kind().equals("policy");
     List<ValidationError> own =
         isPolicy
-            ? linter.findWarnings(body, it -> findSchema(call, it, given))
+            ? linter.findWarnings(body, it -> findTool(call, it, given))
             : OutputSchemaWarnings.find(id.kind(), body);
     return Stream.concat(withoutRepeats(warnings), own.stream()).toList();
   }
 
-  private JsonNode findSchema(ApiCall call, String tool, Map<ResourceId, JsonNode> given) {
+  private JsonNode findTool(ApiCall call, String tool, Map<ResourceId, JsonNode> given) {
     var tools = new NamedResourceHandler(modules, ResourceId.TOOL);
     return Optional.ofNullable(given.get(new ResourceId(ResourceId.TOOL, tool)))
         .or(() -> Blocking.await(tools.findIfExists(call, tool)).map(CatalogResource::body))
-        .orElseGet(Json::object)
-        .path("parameters");
+        .orElseGet(Json::object);
   }
 
   /**
    * Returns those of a resource's warnings that leave a call without its protection. A pattern may
    * be meant for future tools, so it keeps its warning.
-   *
-   * @param allowsMissing whether the caller will store the named tools and agents later
    */
-  public static List<Slip> slipsOf(
-      String kind, JsonNode body, List<ValidationError> warnings, boolean allowsMissing) {
+  public static List<Slip> slipsOf(String kind, JsonNode body, List<ValidationError> warnings) {
     return warnings.stream()
         .filter(it -> RULE_KINDS.contains(kind))
         .filter(
             it ->
                 it.pointer().matches("/rules/\\d+/when|/facts/\\w+/arguments/.*")
-                    || (!allowsMissing
-                        && it.pointer()
-                            .matches("(/rules/\\d+)?/(tools|agents)/\\d+|/facts/\\w+/tool")
+                    || (it.pointer()
+                            .matches("(/rules/\\d+)?/(tools|agents|teams)/\\d+|/facts/\\w+/tool")
                         && !body.at(it.pointer()).asText().contains("*")))
         .map(Slip::of)
         .toList();

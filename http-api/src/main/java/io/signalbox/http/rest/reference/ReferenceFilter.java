@@ -46,6 +46,9 @@ public record ReferenceFilter(ReferenceChecker checker) {
 
   /** Returns the endpoint itself, unless it saves or deletes a resource or answers with a draft. */
   public HttpEndpoint wrap(HttpEndpoint endpoint) {
+    if (endpoint.pattern().equals("/v1/policies/replay")) {
+      return amend(endpoint, this::addSlipsOfDrafts);
+    }
     Matcher route = RESOURCE_ROUTE.matcher(endpoint.pattern());
     if (!route.matches()) {
       return wrapDraft(endpoint);
@@ -67,6 +70,20 @@ public record ReferenceFilter(ReferenceChecker checker) {
     };
   }
 
+  /** A draft with a slip misses its calls, so a replay without differences proves nothing. */
+  private void addSlipsOfDrafts(ApiCall call, ObjectNode replay) {
+    JsonNode drafts = call.json().path("policies");
+    for (int i = 0; i < drafts.size(); i++) {
+      JsonNode draft = drafts.path(i);
+      var id = new ResourceId("policy", draft.path("name").asText());
+      var warnings = checker.check(call, Map.of(id, draft)).getOrDefault(id, List.of());
+      for (Slip slip : ReferenceChecker.slipsOf(id.kind(), draft, warnings)) {
+        var warning = new ValidationError("/policies/" + i + slip.pointer(), slip.message());
+        replay.put("complete", false).withArrayProperty("warnings").add(Json.tree(warning));
+      }
+    }
+  }
+
   /** With the safe defaults, a rule that would miss its calls is refused before it is stored. */
   private HttpEndpoint refusingSlips(HttpEndpoint endpoint, String kind) {
     if (!endpoint.method().equals("PUT") || !ReferenceChecker.RULE_KINDS.contains(kind)) {
@@ -77,10 +94,12 @@ public record ReferenceFilter(ReferenceChecker checker) {
             call -> {
               if (new ResourceContext(call, checker.modules()).hasSafeDefaults()) {
                 var id = new ResourceId(kind, call.path("name"));
+                // The tools that are stored later may also have other schemas than now.
                 var warnings =
-                    checker.check(call, Map.of(id, call.json())).getOrDefault(id, List.of());
-                boolean allowsMissing = QueryParameters.flag(call, ReferenceChecker.ALLOW_MISSING);
-                Slip.refuse(ReferenceChecker.slipsOf(kind, call.json(), warnings, allowsMissing));
+                    QueryParameters.flag(call, ReferenceChecker.ALLOW_MISSING)
+                        ? checker.linter().findWarnings(call.json(), _ -> Json.object())
+                        : checker.check(call, Map.of(id, call.json())).getOrDefault(id, List.of());
+                Slip.refuse(ReferenceChecker.slipsOf(kind, call.json(), warnings));
               }
               return join(endpoint.handler().handle(call));
             }));

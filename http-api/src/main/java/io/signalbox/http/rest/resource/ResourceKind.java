@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * A kind of tenant resource that is stored by name. A registered kind gets PUT, GET, list and
@@ -70,9 +71,10 @@ public interface ResourceKind<T> {
   }
 
   /** Returns the safeguards of tools that the stored version has and the definition lacks. */
-  default List<Slip> findDropped(ResourceContext context, String name, JsonNode definition) {
+  default List<Slip> findDropped(
+      ResourceContext context, String name, JsonNode definition, Predicate<String> remains) {
     return findIfExists(context, name)
-        .map(it -> Slip.findDropped(it.body(), definition))
+        .map(it -> Slip.findDropped(it.body(), definition, remains))
         .orElse(List.of());
   }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -70,8 +71,12 @@ public record Slip(String pointer, String message, boolean isCertain) {
   private static final Set<String> ALSO_DATA =
       Set.of("confirm", "quorum", "editable", "guardrails", "reasonRequired");
 
+  /** The safeguards that a new version must not omit, each with the value that removes it. */
+  private static final Map<String, String> REMOVALS =
+      new TreeMap<>(Map.of("approvers", "[]", "action", "null", "confirm", "false"));
+
   private static boolean listsPrincipals(JsonNode value) {
-    return value.path(0).asText().matches("(role|user):.+");
+    return (value.isArray() ? value.path(0) : value).asText().matches("(role|user):.+");
   }
 
   private static Predicate<JsonNode> hasAny(String... fields) {
@@ -118,29 +123,35 @@ public record Slip(String pointer, String message, boolean isCertain) {
 
   /**
    * Finds the safeguards of a tool, or of its overrides under {@code tools}, that a new version
-   * lacks.
+   * omits instead of removing them explicitly.
+   *
+   * @param remains whether the tool of an override still exists
    */
-  public static List<Slip> findDropped(JsonNode before, JsonNode after) {
+  public static List<Slip> findDropped(JsonNode before, JsonNode after, Predicate<String> remains) {
     Stream<JsonPointer> overrides =
         before
             .path("tools")
             .propertyStream()
-            .map(it -> JsonPointer.compile("/tools").appendProperty(it.getKey()));
-    return Stream.concat(Stream.of(JsonPointer.empty()), overrides)
-        .flatMap(
-            tool ->
-                Stream.of("approvers", "action", "confirm")
-                    .filter(
-                        it ->
-                            SAFEGUARDS.getOrDefault(it, _ -> false).test(before.at(tool).path(it))
-                                && !after.at(tool).has(it))
-                    .map(
-                        it ->
-                            new Slip(
-                                tool.appendProperty(it).toString(),
-                                "is missing, so this version no longer has the safeguard " + it,
-                                false)))
-        .toList();
+            .map(Map.Entry::getKey)
+            .filter(remains)
+            .map(JsonPointer.compile("/tools")::appendProperty);
+    List<Slip> dropped = new ArrayList<>();
+    for (JsonPointer tool : Stream.concat(Stream.of(JsonPointer.empty()), overrides).toList()) {
+      REMOVALS.forEach(
+          (field, removal) -> {
+            JsonNode given = after.at(tool).path(field);
+            boolean isOmitted =
+                given.isMissingNode() || (given.isNull() && !removal.equals("null"));
+            if (isOmitted
+                && SAFEGUARDS.getOrDefault(field, _ -> false).test(before.at(tool).path(field))) {
+              String message =
+                  "is missing, although the previous version has this safeguard; restore it, or write '%s: %s' to remove it"
+                      .formatted(field, removal);
+              dropped.add(new Slip(tool.appendProperty(field).toString(), message, true));
+            }
+          });
+    }
+    return dropped;
   }
 
   /** Returns the slips that the safe defaults refuse. */

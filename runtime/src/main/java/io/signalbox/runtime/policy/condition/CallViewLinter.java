@@ -37,14 +37,23 @@ public final class CallViewLinter implements PolicyLinter {
   private static final Map<String, CallViewShape> VARIABLES = CallViewShape.ofVariables();
 
   @Override
-  public List<ValidationError> findWarnings(JsonNode policy, Function<String, JsonNode> schemas) {
+  public List<ValidationError> findWarnings(JsonNode policy, Function<String, JsonNode> tools) {
     List<ValidationError> warnings = new ArrayList<>();
+    Map<String, CallViewShape> facts = new TreeMap<>();
+    policy
+        .path("facts")
+        .forEachEntry(
+            (name, it) ->
+                facts.put(name, shapeOf(tools.apply(it.path("tool").asText()).path("result"))));
     for (int i = 0; i < policy.path("rules").size(); i++) {
       String pointer = "/rules/" + i + "/when";
       Set<String> found = new LinkedHashSet<>();
       Map<String, CallViewShape> variables = new HashMap<>(VARIABLES);
+      if (!facts.isEmpty()) {
+        variables.put(CallFacts.NAME, new Fields(facts));
+      }
       if (policy.at(pointer).asText().contains("arguments")) {
-        variables.put("arguments", argumentsOf(policy.path("rules").path(i), schemas));
+        variables.put("arguments", argumentsOf(policy.path("rules").path(i), tools));
       }
       Optional.ofNullable(policy.at(pointer).textValue())
           .flatMap(CelCondition::parse)
@@ -58,26 +67,33 @@ public final class CallViewLinter implements PolicyLinter {
           .limit(MAX_WARNINGS_PER_RULE)
           .forEach(it -> warnings.add(new ValidationError(pointer, it)));
     }
-    policy
-        .path("facts")
-        .forEachEntry((name, _) -> warnings.addAll(checkFact(policy, name, schemas)));
+    policy.path("facts").forEachEntry((name, _) -> warnings.addAll(checkFact(policy, name, tools)));
     return warnings;
   }
 
   /** A fact's arguments must be those of its tool, and read those of the rules that use it. */
   private static List<ValidationError> checkFact(
-      JsonNode policy, String name, Function<String, JsonNode> schemas) {
+      JsonNode policy, String name, Function<String, JsonNode> tools) {
     JsonNode fact = policy.path("facts").path(name);
     Map<String, CallViewShape> variables = new HashMap<>(VARIABLES);
     policy
         .path("rules")
         .valueStream()
         .filter(it -> it.path("when").asText().contains("facts." + name))
-        .map(it -> argumentsOf(it, schemas))
+        .map(it -> argumentsOf(it, tools))
         .reduce(CallViewLinter::union)
         .ifPresent(it -> variables.put("arguments", it));
-    CallViewShape parameters = shapeOf(schemas.apply(fact.path("tool").asText()));
+    JsonNode schema = tools.apply(fact.path("tool").asText()).path("parameters");
+    CallViewShape parameters = shapeOf(schema);
     List<ValidationError> warnings = new ArrayList<>();
+    for (JsonNode required : schema.path("required")) {
+      if (!fact.path("arguments").has(required.asText())) {
+        warnings.add(
+            new ValidationError(
+                "/facts/" + name + "/arguments/" + required.asText(),
+                "is missing, and the tool requires it"));
+      }
+    }
     for (var argument : fact.path("arguments").properties()) {
       Set<String> found = new LinkedHashSet<>();
       if (parameters instanceof Fields(Map<String, CallViewShape> known)
@@ -93,13 +109,13 @@ public final class CallViewLinter implements PolicyLinter {
   }
 
   /** A rule's arguments are known if it names only gateway tools whose schemas list them. */
-  private static CallViewShape argumentsOf(JsonNode rule, Function<String, JsonNode> schemas) {
+  private static CallViewShape argumentsOf(JsonNode rule, Function<String, JsonNode> tools) {
     if (!rule.path("localTools").isEmpty()) {
       return UNCHECKED;
     }
     return rule.path("tools")
         .valueStream()
-        .map(it -> shapeOf(schemas.apply(it.asText())))
+        .map(it -> shapeOf(tools.apply(it.asText()).path("parameters")))
         .reduce(CallViewLinter::union)
         .orElse(UNCHECKED);
   }
@@ -251,7 +267,15 @@ public final class CallViewLinter implements PolicyLinter {
           "run",
           named("id", "namespace", "workflow", "version", "labels"),
           "tool",
-          named("name", "kind", "risk"),
+          new Fields(
+              new TreeMap<>(
+                  Map.of(
+                      "name",
+                      new Unchecked(),
+                      "kind",
+                      new Unchecked(),
+                      "risk",
+                      new Choice("risk", List.of("read", "write", "destructive"))))),
           "action",
           named("amount", "unit"),
           "usage",

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /** The facts of one policy, with the expressions of their arguments compiled. */
 final class CompiledFacts {
   /** Stands for each value of a fact whose lookup has failed. */
-  private static final String UNREADABLE = "(could not be read)";
+  static final String UNREADABLE = "(could not be read)";
 
   /** These do not change while a call waits, so a lookup can be recognized when it has ended. */
   private static final Set<String> ARGUMENT_VARIABLES = Set.of("arguments", "principal", "tool");

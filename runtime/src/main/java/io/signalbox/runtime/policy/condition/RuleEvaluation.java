@@ -40,7 +40,12 @@ public record RuleEvaluation(
   public String reason() {
     if (error.isEmpty()) {
       return rule.reason()
-          .map(it -> it + rule.tell().map(" "::concat).orElse(""))
+          .map(
+              it ->
+                  it
+                      + rule.tell()
+                          .map(tell -> (it.matches("(?s).*[.!?]") ? " " : ". ") + tell)
+                          .orElse(""))
           .or(rule::tell)
           .orElse("rule " + ruleName());
     }
@@ -49,11 +54,20 @@ public record RuleEvaluation(
         facts.isEmpty()
             ? error.get()
             : unknown.contains(CallFacts.NAME)
-                ? "a fact could not be read"
+                ? "the fact " + unreadFact() + " could not be read"
                 : "a value is missing or has another type";
     return rule.reason().orElse("rule " + ruleName())
         + " (its condition could not be evaluated: "
         + cause
         + ")";
+  }
+
+  private String unreadFact() {
+    return facts
+        .propertyStream()
+        .filter(it -> it.getValue().asText().equals(CompiledFacts.UNREADABLE))
+        .map(it -> it.getKey().split("\\.", 2)[0])
+        .findFirst()
+        .orElse("");
   }
 }

@@ -34,6 +34,7 @@ class CallViewLinterTest {
           shell.commands[0]['progam'] == 'x'; mean 'program'
           shell.commands.exists(c, c.redirections.exists(r, r.targt == 'x')); mean 'target'
           shell.actions.exists(a, a in ['publish', 'pubish']); mean 'publish'
+          tool.risk == 'destuctive'; mean 'destructive'
           edit.operation == 'modify'; one of read, write, delete, use
           (shell.files + edit.files).filter(f, f.outside).all(g, 'wrte' != g.operation); mean 'write'
           """)
@@ -65,11 +66,24 @@ class CallViewLinterTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"declared,late,0", "declared,ltae,1", "open,ltae,0"})
+  void aFactsFieldsAreCheckedIfItsToolDeclaresThem(String tool, String field, int warnings)
+      throws IOException {
+    var yaml = new YAMLMapper();
+    var tools = yaml.readTree("{declared: {result: {properties: {late: {}}}}, open: {}}");
+    String policy =
+        "{facts: {order: {tool: %s}}, rules: [{when: has(facts.order.%s)}]}".formatted(tool, field);
+    assertThat(new CallViewLinter().findWarnings(yaml.readTree(policy), tools::path))
+        .hasSize(warnings);
+  }
+
   @Test
   void aFactsArgumentsAreCheckedAgainstBothTools() throws IOException {
     var yaml = new YAMLMapper();
     var schemas =
-        yaml.readTree("{get: {properties: {number: {}}}, pay: {properties: {order: {}}}}");
+        yaml.readTree(
+            "{get: {parameters: {properties: {number: {}}, required: [number]}}, pay: {parameters: {properties: {order: {}}}}}");
     String policy =
         "{facts: {order: {tool: get, arguments: {%s}}}, rules: [{tools: [pay], when: facts.order.late}]}";
     var linter = new CallViewLinter();
@@ -82,6 +96,7 @@ class CallViewLinterTest {
                 yaml.readTree(policy.formatted("numbr: arguments.ordr")), schemas::path))
         .extracting(ValidationError::message)
         .containsExactly(
+            "is missing, and the tool requires it",
             "is not a parameter of the tool; did you mean 'number'?",
             "reads the field 'ordr', which does not exist; did you mean 'order'?");
   }

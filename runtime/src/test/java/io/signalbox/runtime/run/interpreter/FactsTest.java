@@ -100,7 +100,9 @@ class FactsTest {
 
     assertThat(sent()).containsExactly("look");
     assertThat(run.timeline().calls()).anyMatch(it -> it.state() == CallState.DENIED);
-    assertThat(run.facts().toString()).contains("a fact could not be read").doesNotContain(TELL);
+    assertThat(run.facts().toString())
+        .contains("the fact order could not be read")
+        .doesNotContain(TELL);
   }
 
   @ParameterizedTest
@@ -142,6 +144,16 @@ class FactsTest {
             .policies(policy(OWNER, rule("never", Policy.Effect.DENY, "true")))
             .start("{}");
     assertThat(sent()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DENY,total,2", "DENY,totl,1", "ALLOW,total,2", "ALLOW,totl,1"})
+  void aMisspeltFieldOfAFactPermitsNothing(Policy.Effect effect, String field, int calls) {
+    String test = effect == Policy.Effect.ALLOW ? " < 100" : " > 100";
+    run.policies(policy(rule("a", effect, "facts.order." + field + test))).start("{}");
+    answer(OWN);
+
+    assertThat(sent()).hasSize(calls);
   }
 
   @Test
