@@ -116,6 +116,39 @@ class PgBouncerJourney {
   }
 
   @Test
+  void aMigrationThatCommittedWithoutItsRecordIsNotRunTwice(@TempDir Path folder) throws Exception {
+    DatabaseHandle owner = ownerOfSchema("unrecorded");
+    SchemaMigrations.configure()
+        .dataSource(owner.url(), owner.user(), owner.password())
+        .target("324")
+        .load()
+        .migrate();
+    owner.execute(
+        """
+        create function interrupt() returns trigger language plpgsql as $$
+          begin perform pg_terminate_backend(pg_backend_pid()); return new; end $$;
+        create constraint trigger interrupt after insert on flyway_schema_history
+          initially deferred for each row execute function interrupt()
+        """);
+    // Migration 330 adds the column, and 331 builds the index.
+    String state =
+        """
+        select (select count(*) from flyway_schema_history where version = '330'),
+          (select count(other_subjects) from problem),
+          (to_regclass('problem_occurrence_subject') is not null)::int
+        """;
+    try (PgBouncer pooler = start(folder, owner)) {
+      assertThatThrownBy(() -> SchemaMigrations.run(address(pooler)))
+          .isInstanceOf(IOException.class);
+      assertThat(owner.queryLongs(state)).containsExactly(0, 0, 0);
+      owner.execute("drop trigger interrupt on flyway_schema_history");
+
+      SchemaMigrations.run(address(pooler));
+      assertThat(owner.queryLongs(state)).containsExactly(1, 0, 1);
+    }
+  }
+
+  @Test
   void aSchemaOrOptionThatThePoolerDropsEndsTheStart(@TempDir Path folder) throws Exception {
     try (PgBouncer pooler = start(folder, direct())) {
       assertThatThrownBy(() -> SchemaMigrations.run(address(pooler).with("currentSchema", "mine")))

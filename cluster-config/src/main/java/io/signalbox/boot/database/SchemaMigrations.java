@@ -58,9 +58,8 @@ public final class SchemaMigrations {
     }
     try {
       address.schema().ifPresent(settings::schemas);
-      Flyway flyway = settings.callbacks(new MigrationLockTimeout(1)).load();
       removeFailures(source);
-      int pending = flyway.info().pending().length;
+      int pending = settings.load().info().pending().length;
       if (pending > 0) {
         log.info(
             "Now migrating the database at {}: {} migrations are pending, which may take a long"
@@ -68,7 +67,7 @@ public final class SchemaMigrations {
             address,
             pending);
       }
-      migrate(flyway, settings, source);
+      migrate(settings, source);
       try (Connection connection = source.getConnection()) {
         adoptDatabase(connection);
       }
@@ -79,18 +78,20 @@ public final class SchemaMigrations {
   }
 
   /** Repeats a migration while its tables are in use, and takes over one that another node left. */
-  private static void migrate(Flyway first, FluentConfiguration settings, DataSource source)
+  private static void migrate(FluentConfiguration settings, DataSource source)
       throws IOException, SQLException {
-    Flyway flyway = first;
+    MigrationCommitMarker marker = new MigrationCommitMarker();
     for (int attempt = 1; ; attempt++) {
       try {
-        flyway.migrate();
+        settings.callbacks(new MigrationLockTimeout(attempt), marker).load().migrate();
         return;
       } catch (FlywayException e) {
         String state = sqlState(e);
         if (LOCK_CONFLICTS.contains(state)) {
           log.warn(
               "A migration needs a table that is in use, and will try again. If this repeats, look for a long transaction in pg_stat_activity.");
+        } else if (marker.addMissingRecord(settings)) {
+          log.warn("A migration was interrupted after its commit, and is now recorded.");
         } else if (state.isEmpty() && hasFailures(source)) {
           // No statement of this node has failed, so Flyway has stopped at another node's record.
           log.warn("A migration was interrupted on another node, and this node will run it again.");
@@ -99,7 +100,6 @@ public final class SchemaMigrations {
         }
         RetryPause.of(RETRY_INTERVAL);
         removeFailures(source);
-        flyway = settings.callbacks(new MigrationLockTimeout(attempt + 1)).load();
       }
     }
   }
