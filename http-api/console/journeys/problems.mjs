@@ -43,7 +43,7 @@ export const problemJourneys = {
       [],
     )
     await user.press(page, 'button', 'Repair …')
-    await page.getByText('The repair leaves out 12 runs.').waitFor()
+    await page.getByText('The repair does not cover 12 other runs.').waitFor()
     assert.ok(await page.getByRole('button', { name: 'Repair', exact: true }).isDisabled())
   },
 

@@ -64,7 +64,7 @@ export function OpenProblems({ filter }: { filter?: Parameters<typeof useOpenPro
   return (
     <Card
       title="Open problems"
-      lead={items.length > SHOWN_PROBLEMS && `These are the newest ${SHOWN_PROBLEMS}.`}
+      lead={items.length > shown.length && `These are the newest ${SHOWN_PROBLEMS}, and all that have runs to repair.`}
       actions={
         <ButtonLink look="quiet" href="/problems">
           All problems

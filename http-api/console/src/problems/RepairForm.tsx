@@ -143,8 +143,8 @@ function RepairPlan({ preview }: { preview: Preview }) {
       {compared === false && <Notice>Some later runs were not searched for equal writes.</Notice>}
       {excluded > 0 && (
         <Notice>
-          The repair leaves out {countOf(excluded, 'run')}. Chats, jobs, single calls and finished runs are never sent
-          again. Undo the cause, and use the list of customers to follow up.
+          The repair does not cover {countOf(excluded, 'other run')}. It never sends chats, jobs or single calls again,
+          nor runs that have finished, are under way or that you may not retry. Use the list of customers to follow up.
         </Notice>
       )}
     </>

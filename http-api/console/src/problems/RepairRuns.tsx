@@ -50,6 +50,11 @@ export function RepairRuns({ problem, planned, chosen, onToggle }: RepairRunsPro
                 ) : (
                   <p>{name}</p>
                 )}
+                {it.input !== undefined && (
+                  <p>
+                    Input: <code>{JSON.stringify(it.input)}</code>
+                  </p>
+                )}
                 {it.writes?.map((write, index) => (
                   <p key={index}>
                     {write.target}:{' '}

@@ -51,10 +51,13 @@ export function describeChange({ kind, name, version, previousVersion }: Change)
 }
 
 /** Names the runs, the customers and the team that a problem concerns. */
-export function describeExtent({ runs, since, team, customerCount = 0, latestCustomers = [] }: Problem): string {
+export function describeExtent(problem: Problem): string {
+  const { runs, since, team, subject, code, customerCount = 0, latestCustomers = [] } = problem
+  // A refused key or delivery has started no run.
+  const extent = subject.kind === 'hook' || code.startsWith('key_') ? 'Refused' : countOf(runs, 'run')
   const [latest] = latestCustomers
   const others = customerCount > 1 ? ` and ${countOf(customerCount - 1, 'other customer')}` : ''
-  return [`${countOf(runs, 'run')} since ${moment(since)}`, latest && latest + others, team && `Team ${team}`]
+  return [`${extent} since ${moment(since)}`, latest && latest + others, team && `Team ${team}`]
     .filter(Boolean)
     .join(' · ')
 }

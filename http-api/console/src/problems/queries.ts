@@ -25,11 +25,14 @@ export function useOtherUnfinished() {
   return data?.items.filter(({ state }) => state === 'watching' || state === 'resolved') ?? []
 }
 
-/** Returns the first few problems of a filter. Their overviews take longer, and are added when they arrive. */
+/**
+ * Returns the first few problems of a filter, and all that have runs to repair. Their overviews take longer, and are
+ * added when they arrive.
+ */
 export function useOverviews(problems: Problem[], filter: Filter & { state?: 'open'; unfinished?: boolean }) {
-  const shown = problems.slice(0, SHOWN_PROBLEMS)
+  const shown = problems.filter(({ unfinishedRuns }, index) => index < SHOWN_PROBLEMS || unfinishedRuns)
   // The open problems come first in every list.
-  const limit = filter.state ? SHOWN_PROBLEMS : 4 * SHOWN_PROBLEMS
+  const limit = filter.state && shown.length <= SHOWN_PROBLEMS ? SHOWN_PROBLEMS : 4 * SHOWN_PROBLEMS
   const query = read('/v1/problems', { query: { ...filter, overview: true, limit } })
   const { data } = useQuery({ ...query, enabled: shown.length > 0, refetchInterval: REFRESH_MS })
   return shown.map((problem) => ({ ...data?.items.find(({ id }) => id === problem.id), ...problem }))

@@ -110,6 +110,9 @@ final class RepairCommand extends ServerCommand {
       if (run.has("sameAs")) {
         out.printFields(run, "  same as {sameAs}");
       }
+      if (run.has("input")) {
+        out.printFields(run, "  input: %s", run.get("input"));
+      }
       for (JsonNode it : run.path("writes")) {
         out.printFields(
             it,

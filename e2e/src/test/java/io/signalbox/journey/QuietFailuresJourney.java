@@ -74,6 +74,56 @@ class QuietFailuresJourney {
   }
 
   @Test
+  void aResubmittedEventIsRepairedOnceAndTheNextOutageIsAnnounced() throws Exception {
+    putTool(admin, outside, "stock", "read", "idempotent");
+    admin.deploy(
+        "gifts",
+        "schedule: {on: {one: {with: {type: gift}}}}\n"
+            + "do: [{look: {call: tool, with: {tool: stock, arguments: {}}}}]");
+    publishGift("1", "a");
+    publishGift("2", "b");
+    publishGift("3", "b");
+    JsonNode problem = problems.await("tool=stock", it -> it.path("unfinishedRuns").asInt() == 3);
+    String path = "/v1/problems/" + problem.path("id").asText() + "/repair";
+    JsonNode preview = admin.post(path, "{dryRun: true}").json();
+    assertThat(preview.findValuesAsText("leftOut")).containsExactly("duplicate");
+    assertThat(preview.findValuesAsText("order")).containsExactlyInAnyOrder("a", "b", "b");
+
+    outside.on("/stock", _ -> Said.json(200, "{}"));
+    admin.post(path, "{}").expect(202);
+    Eventually.get("the repair's end", () -> admin.get(path).json(), it -> it.has("endedAt"));
+    assertThat(countNotices("journey/gifts")).containsExactly(1L);
+
+    outside.on("/stock", _ -> Said.json(401, "{}"));
+    publishGift("4", "c");
+    publishGift("5", "d");
+    problems.await("tool=stock", it -> it.path("unfinishedRuns").asInt() == 3);
+    assertThat(countNotices("journey/gifts")).containsExactly(2L);
+  }
+
+  private void publishGift(String id, String order) throws Exception {
+    var event = ExternalEventPublisher.event("gift-" + id, "gift", "{order: %s}".formatted(order));
+    new ExternalEventPublisher(admin).send(event).expect(202);
+  }
+
+  @Test
+  void eachStartByATimerIsRepaired() throws Exception {
+    putTool(admin, outside, "export", "read", "idempotent");
+    admin.deploy(
+        "export",
+        "schedule: {every: PT1H}\ndo: [{look: {call: tool, with: {tool: export, arguments: {}}}}]");
+    String id = "";
+    for (int runs : List.of(1, 2)) {
+      problems.sql("update schedule set next_at = now() where name = 'export'");
+      JsonNode problem =
+          problems.await("tool=export", it -> it.path("unfinishedRuns").asInt() == runs);
+      id = problem.path("id").asText();
+    }
+    JsonNode preview = admin.post("/v1/problems/" + id + "/repair", "{dryRun: true}").json();
+    assertThat(preview.findValuesAsText("action")).containsExactly("continue", "continue");
+  }
+
+  @Test
   void aRejectionIsNoProblem() throws Exception {
     admin.deploy(
         "rejected",
@@ -272,6 +322,8 @@ class QuietFailuresJourney {
                 "journey/staffed",
                 "journey/resting"))
         .containsExactly(1L, 1L, 1L, 0L, 0L);
+    assertThat(problems.list("workflow=journey/vacant&overview=true").toString())
+        .contains("Too few people can decide for role:");
   }
 
   private void publish(String type) throws Exception {

@@ -206,8 +206,40 @@ class UnfinishedWorkJourney {
     admin.deploy("find", "do: [%s]".formatted(step("find")));
     start("find", "a1", "a2", "b1");
     String id = awaitUnfinished("find", 3).path("id").asText();
+    JsonNode preview = repair(id, "{dryRun: true}").json();
+    assertThat(choices(preview)).containsExactly("find-a1", "find-a2 duplicate find-a1", "find-b1");
+    assertThat(preview.at("/runs/2/input")).isEqualTo(Client.yaml("{n: b}"));
+  }
+
+  @Test
+  void aResubmittedOrderIsRecognizedAfterAnEditOrARejection() throws Exception {
+    putTool(admin, shop, "edited", "write", "ask");
+    admin.deploy(
+        "edited",
+        "do: [{pay: {call: tool, with: {tool: edited, arguments: {n: '${ .n }'}, approval: {approvers: ['role:admin'], editable: [n]}}}}]");
+    decide("a1", "{decision: approve, arguments: {n: x}}");
+    decide("b1", "{decision: approve}");
+    decide("c1", "{decision: approve, arguments: {n: y}}");
+    String id = awaitUnfinished("edited", 3).path("id").asText();
+    List<String> paid = accept("edited");
+    decide("a2", "{decision: approve, arguments: {n: z}}");
+    decide("b2", "{decision: reject}");
+    problems.awaitIdle();
+
+    assertThat(paid).containsExactly("z");
     assertThat(choices(repair(id, "{dryRun: true}").json()))
-        .containsExactly("find-a1", "find-a2 duplicate find-a1", "find-b1");
+        .containsExactly(
+            "edited-a1 duplicate edited-a2", "edited-b1 rejected edited-b2", "edited-c1");
+  }
+
+  /** Starts an order of the workflow "edited", decides its approval and waits for its end. */
+  private void decide(String suffix, String decision) throws Exception {
+    String run =
+        admin.start(
+            "edited", "id: edited-%s\ninput: {n: '%s'}".formatted(suffix, suffix.charAt(0)));
+    String approval = admin.waiting(run, "approval").at("/waitingFor/0/id").asText();
+    admin.post("/v1/approvals/" + approval + "/decisions", decision).expect(200);
+    admin.ended(run);
   }
 
   @Test

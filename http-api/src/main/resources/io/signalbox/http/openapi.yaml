@@ -7959,8 +7959,9 @@ components:
                 type: array
                 description: Up to five writes that are still undone, with the arguments of their last attempt. Long arguments are omitted.
                 items: {type: object, required: [task, target], properties: {task: {type: string}, target: {type: string}, arguments: {}}}
+              input: {description: "The run's input, if no undone write has arguments. A long input is omitted."}
               leftOut: {enum: [excluded, dismissed, rejected, otherFault, duplicate], description: "Why the action is `skip`, if `include` can change that."}
-              sameAs: {type: string, description: The run whose work this one would repeat.}
+              sameAs: {type: string, description: "The run whose work this one would repeat, or in which that work was rejected."}
     Repair:
       type: object
       required: [id, problem, status, startedBy, startedAt, total, counts, runs]

@@ -1,7 +1,13 @@
 package io.signalbox.incidents.diagnosis;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.collect.Comparators;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RunId;
@@ -39,7 +45,9 @@ public final class RunWork {
     }
 
     private static boolean holdsValue(JsonNode it) {
-      return it.isContainerNode() ? it.valueStream().anyMatch(Write::holdsValue) : !it.isNull();
+      return it.isContainerNode()
+          ? it.valueStream().anyMatch(Write::holdsValue)
+          : !it.isNull() && !it.isMissingNode();
     }
   }
 
@@ -58,10 +66,15 @@ public final class RunWork {
 
   private final Map<String, Write> unsent = new LinkedHashMap<>();
   private final Map<String, Instant> made = new HashMap<>();
+  private final Map<String, Instant> rejected = new HashMap<>();
+
+  /** The digests that a write had before an approver edited it, by the digest of the edit. */
+  private final SetMultimap<String, String> originals = HashMultimap.create();
+
   private final List<Doubt> doubts = new ArrayList<>();
   private final Set<String> children = new HashSet<>();
   private final List<Recorded<WorkflowError>> faults = new ArrayList<>();
-  private String input = "";
+  private JsonNode input = NullNode.getInstance();
   private boolean isFaulted;
   private boolean isRejected;
 
@@ -71,7 +84,7 @@ public final class RunWork {
   public static RunWork read(DiagnosisQuery query, RunId run) throws SQLException {
     RunWork work = new RunWork();
     DiagnosisHistory history = query.load(run);
-    work.input = history.started.map(it -> JsonDigest.of(it.input())).orElse(run.id());
+    work.input = history.started.map(it -> it.input()).orElse(TextNode.valueOf(run.id()));
     work.isFaulted = history.faulted.isPresent();
     history.faults().forEach(work.faults::add);
     work.add(query, run, history, Optional.empty(), true);
@@ -91,6 +104,16 @@ public final class RunWork {
     return made;
   }
 
+  /** Returns the latest time at which a person has rejected each write, by its digest. */
+  public Map<String, Instant> rejected() {
+    return rejected;
+  }
+
+  /** Returns a write's digest, and those of the requests that an approver has edited into it. */
+  public Set<String> withOriginals(String digest) {
+    return Sets.union(Set.of(digest), originals.get(digest));
+  }
+
   /** Returns the calls that wait for a resolution. */
   public List<Doubt> doubts() {
     return doubts;
@@ -101,9 +124,29 @@ public final class RunWork {
     return children;
   }
 
-  /** Returns the digest of the run's input. */
-  public String input() {
+  /** Returns the digest of the run's input. A resubmitted event has another ID and time. */
+  public String inputDigest() {
+    boolean hasEvents =
+        input.isArray()
+            && input
+                .valueStream()
+                .allMatch(it -> it.has("specversion") && Write.holdsValue(it.path("data")));
+    if (!hasEvents) {
+      return JsonDigest.of(input);
+    }
+    JsonNode events = input.deepCopy();
+    events.forEach(it -> ((ObjectNode) it).retain("source", "type", "subject", "data"));
+    return JsonDigest.of(events);
+  }
+
+  /** Returns the run's input. */
+  public JsonNode input() {
     return input;
+  }
+
+  /** Returns whether the input has a value, without which it tells no two works apart. */
+  public boolean hasInput() {
+    return Write.holdsValue(input);
   }
 
   /** Returns whether a person's rejection has ended the latest attempt, or one of its writes. */
@@ -198,6 +241,11 @@ public final class RunWork {
     CallTimeline.Call call = task.call.orElseThrow();
     String target = call.request().event().target();
     String digest = JsonDigest.of(Json.object().set(target, write.arguments()));
+    originals.put(
+        digest, JsonDigest.of(Json.object().set(target, call.request().event().arguments())));
+    if (task.isIn(CallState.REJECTED)) {
+      rejected.merge(digest, call.last(RunEvent.class).orElseThrow().at(), Comparators::max);
+    }
     if (task.isOpen() && !task.isIn(CallState.UNKNOWN) && !history.status.ended()) {
       made.put(digest, Instant.MAX);
     } else if (call.state().mayHaveTakenEffect()) {

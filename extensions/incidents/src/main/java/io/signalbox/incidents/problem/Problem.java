@@ -56,7 +56,7 @@ public record Problem(
           Trouble.Reason.NO_APPROVER.code(),
           new KnownCause(
               "waits for an approval that lacks approvers",
-              "Too few of the named approvers are able to decide. Give the role to another person, or correct the approvers."),
+              "Too few of the named approvers are able to decide. Have an administrator give a named role to another person, after creating it if its name is misspelt. Corrected approvers of a tool or policy apply at once, and those of a workflow only to new runs."),
           Trouble.Reason.BLOCKED_SCHEDULE.code(),
           new KnownCause(
               "blocks its schedule",

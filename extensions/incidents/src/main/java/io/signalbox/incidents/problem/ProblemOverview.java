@@ -4,11 +4,14 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.runs.RunCredentialMask;
 import io.signalbox.incidents.diagnosis.DiagnosisQuery;
+import io.signalbox.incidents.diagnosis.Trouble;
 import io.signalbox.protocol.RunId;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Sql;
 import io.signalbox.text.credential.CredentialMasker;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -29,9 +32,31 @@ record ProblemOverview(
   static ProblemOverview read(
       ProblemQuery query, ContentKeyStore keys, Problem problem, Instant now) throws SQLException {
     return new ProblemOverview(
-        problem.hasError() ? findError(query, keys, problem) : Optional.empty(),
+        problem.hasError() ? findError(query, keys, problem) : findApprovers(query, problem),
         query.figures(problem, now),
         query.notice(problem));
+  }
+
+  /** Names the approvers who are too few, because a misspelt role is the usual cause. */
+  private static Optional<RunError> findApprovers(ProblemQuery query, Problem problem)
+      throws SQLException {
+    if (!problem.reason().equals(Trouble.Reason.NO_APPROVER)) {
+      return Optional.empty();
+    }
+    for (ProblemQuery.Example it : query.findExamples(problem)) {
+      List<String> asked =
+          Sql.query(
+              query.connection(),
+              "select distinct unnest(asked) as name from approval_view where (tenant, run) = (?, ?) and status = 'open' order by name",
+              row -> row.getString("name"),
+              query.caller().tenant(),
+              it.run());
+      if (!asked.isEmpty()) {
+        String text = "Too few people can decide for %s.".formatted(String.join(", ", asked));
+        return Optional.of(new RunError(it.run(), text));
+      }
+    }
+    return Optional.empty();
   }
 
   private static Optional<RunError> findError(

@@ -146,6 +146,16 @@ public final class ProblemTable {
       """
           + RETURNING;
 
+  /** A team takes a completed repair for the end, so it must hear of the next quiet failure. */
+  private static final String REOPEN_REPAIRED =
+      """
+      update problem p set opened_at = now(), openings = openings + 1, notice_due = true from repair r
+      where r.problem = p.id and p.state = 'open' and r.ended_at > p.opened_at and r.detail is null
+        and exists (select from repair_run where repair = r.id and state = 'repaired')
+        and exists (select from problem_occurrence o where o.problem = p.id and o.run = any (?) and o.at > r.ended_at)
+      returning p.id
+      """;
+
   /** A problem with new occurrences. Its row is locked. */
   record Candidate(
       String id,
@@ -192,7 +202,14 @@ public final class ProblemTable {
             Json.tree(troubles), it -> TextNode.valueOf(it.asText().replace('\0', '\ufffd')));
     var tenants = Sql.column(checked, RunId::tenant);
     var ids = Sql.column(checked, RunId::id);
-    return Sql.query(connection, RECORD, Candidate::read, json.toString(), tenants, ids);
+    var problems = Sql.query(connection, RECORD, Candidate::read, json.toString(), tenants, ids);
+    List<String> quiet = troubles.stream().filter(Trouble::quiet).map(Trouble::run).toList();
+    if (!quiet.isEmpty()) {
+      for (String id : Sql.query(connection, REOPEN_REPAIRED, it -> it.getString("id"), quiet)) {
+        confirm(connection, id);
+      }
+    }
+    return problems;
   }
 
   /** Notes that a problem still exceeds the noise, and tells its team once that it is open. */

@@ -1,6 +1,7 @@
 package io.signalbox.incidents.repair;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.CaseFormat;
 import com.google.common.collect.Sets;
 import io.signalbox.http.core.ProblemMapper;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides which runs a repair leaves out because their work may no longer be wanted. A dry run and
@@ -35,7 +37,8 @@ final class RepairPlanner {
   private static final int MAX_OTHERS = 10_000;
 
   private static final String COLUMNS =
-      "id, namespace, workflow, owner, owner_team, end_user, status, started_at, ended_at";
+      "id, namespace, workflow, owner, owner_team, end_user, status, started_at, ended_at,"
+          + " case when labels ->> 'schedule' is not null then labels ->> 'due' end as due";
 
   private static final String CANDIDATES =
       """
@@ -66,7 +69,7 @@ final class RepairPlanner {
   enum Omission {
     EXCLUDED("The request has excluded it."),
     DISMISSED("A person has dismissed it, or it belongs to an earlier outage that was resolved."),
-    REJECTED("A person has rejected its request."),
+    REJECTED("A person has rejected its request, or the same request of another run."),
     OTHER_FAULT("It has another fault now. Repair it through the problem of that fault."),
     DUPLICATE("Another run has made the same write or will make it, or has the same input.");
 
@@ -92,25 +95,30 @@ final class RepairPlanner {
    * @param finishedAt when it completed; the latest time if it is alive, and the earliest if it
    *     failed
    * @param failedAt the time of its latest occurrence in the problem
+   * @param due the time for which a schedule started it, which takes the place of an input
    */
   record Run(
       String id,
+      String namespace,
       String workflow,
       Owner owner,
       Instant startedAt,
       Instant finishedAt,
-      Optional<Instant> failedAt) {
+      Optional<Instant> failedAt,
+      Optional<String> due) {
     private static Run read(ResultSet row) throws SQLException {
       boolean isCompleted = row.getString("status").equals("completed");
       return new Run(
           row.getString("id"),
-          row.getString("namespace") + "/" + row.getString("workflow"),
+          row.getString("namespace"),
+          row.getString("workflow"),
           OwnerColumns.read(row),
           Sql.instant(row, "started_at"),
           Sql.optionalInstant(row, "ended_at")
               .map(it -> isCompleted ? it : Instant.MIN)
               .orElse(Instant.MAX),
-          Sql.optionalInstant(row, "failed_at"));
+          Sql.optionalInstant(row, "failed_at"),
+          Sql.optionalText(row, "due"));
     }
   }
 
@@ -124,23 +132,29 @@ final class RepairPlanner {
    */
   record Plan(List<Entry> entries, boolean isCompared) {}
 
-  /** Receives the writes that a run would send, which the plan does not keep. */
+  /** Receives a run's input and the writes that it would send, which the plan does not keep. */
   @FunctionalInterface
   interface WriteListener {
-    void accept(Run run, List<RunWork.Write> writes);
+    void accept(Run run, JsonNode input, List<RunWork.Write> writes);
   }
 
   /** Teams have their own work, so equal writes of different teams are different. */
   private record Key(Optional<String> team, String digest) {}
 
-  private record Claim(Run run, Instant at) {}
+  private record Claim(Run run, Instant at) {
+    Claim later(Claim next) {
+      return next.at().isAfter(at) ? next : this;
+    }
+  }
 
-  private record Checked(Entry entry, Set<Key> keys) {}
+  /** A run with the keys of its work, and the key of its input if that has a value. */
+  private record Checked(Entry entry, Set<Key> keys, Optional<Key> input) {}
 
   private final RepairStore store;
   private final ContentKeyStore keys;
   private final Repair repair;
   private final Map<Key, Claim> claims = new HashMap<>();
+  private final Map<Key, Claim> rejections = new HashMap<>();
 
   /** The children of the repair's runs, whose writes are those of their parents. */
   private final Set<String> children = new HashSet<>();
@@ -187,18 +201,19 @@ final class RepairPlanner {
     Optional<RunWork> found = readWork(run);
     if (found.isEmpty()) {
       var unread = isSkipped ? preview : RetryPreview.skip(run.id(), "Its history cannot be read.");
-      return new Checked(new Entry(run, unread, Optional.empty(), Optional.empty()), Set.of());
+      return new Checked(
+          new Entry(run, unread, Optional.empty(), Optional.empty()), Set.of(), Optional.empty());
     }
     RunWork work = found.get();
     var unsent =
         work.unsent().entrySet().stream()
             .filter(it -> isSkipped || preview.sends().contains(it.getValue().call()))
             .toList();
-    listener.accept(run, unsent.stream().map(Map.Entry::getValue).toList());
+    listener.accept(run, work.input(), unsent.stream().map(Map.Entry::getValue).toList());
     Set<Key> ofWrites =
         unsent.stream()
             .filter(it -> it.getValue().hasValue())
-            .map(it -> keyOf(run, it.getKey()))
+            .flatMap(it -> keysOf(run, work, it.getKey()))
             .collect(Collectors.toSet());
     // A run that failed before any write with arguments is known only by its input.
     Set<Key> own = ofWrites.isEmpty() ? Set.of(keyOfInput(run, work)) : ofWrites;
@@ -208,17 +223,17 @@ final class RepairPlanner {
       children.addAll(work.children());
       work.made()
           .forEach(
-              (digest, at) -> {
-                if (!own.contains(keyOf(run, digest))) {
-                  claim(keyOf(run, digest), run, at);
-                }
-              });
+              (digest, at) ->
+                  keysOf(run, work, digest)
+                      .filter(it -> !own.contains(it))
+                      .forEach(it -> claim(it, run, at)));
       // The doubt or the rejection that stops this run also applies to its twins.
       if (isSkipped || omission.isPresent()) {
         own.forEach(it -> claim(it, run, Instant.MAX));
       }
     }
-    return new Checked(new Entry(run, preview, omission, Optional.empty()), own);
+    Optional<Key> input = Optional.of(keyOfInput(run, work)).filter(_ -> work.hasInput());
+    return new Checked(new Entry(run, preview, omission, Optional.empty()), own, input);
   }
 
   private Optional<Omission> findOmission(Run run, RunWork work) {
@@ -241,12 +256,23 @@ final class RepairPlanner {
       }
       Optional<RunWork> work = readWork(run);
       isComplete &= work.isPresent();
-      if (work.isPresent()) {
-        work.get().made().forEach((digest, at) -> claim(keyOf(run, digest), run, at));
-        claim(keyOfInput(run, work.get()), run, run.finishedAt());
-      }
+      work.ifPresent(it -> claimForOther(run, it));
     }
     return isComplete;
+  }
+
+  private void claimForOther(Run run, RunWork work) {
+    work.made()
+        .forEach((digest, at) -> keysOf(run, work, digest).forEach(it -> claim(it, run, at)));
+    claim(keyOfInput(run, work), run, run.finishedAt());
+    work.rejected()
+        .forEach(
+            (digest, at) ->
+                keysOf(run, work, digest)
+                    .forEach(it -> rejections.merge(it, new Claim(run, at), Claim::later)));
+    if (work.isRejected()) {
+      rejections.merge(keyOfInput(run, work), new Claim(run, run.startedAt()), Claim::later);
+    }
   }
 
   private Entry decide(Checked checked) {
@@ -259,16 +285,14 @@ final class RepairPlanner {
     if (entry.omission().isPresent()) {
       return entry;
     }
-    // A write that was made before this run began belongs to other work.
-    Optional<Run> twin =
-        checked.keys().stream()
-            .flatMap(it -> Optional.ofNullable(claims.get(it)).stream())
-            .filter(it -> it.at().isAfter(run.startedAt()))
-            .map(Claim::run)
-            .findFirst()
-            .filter(_ -> !selection.resendsEqual() && !selection.included().contains(run.id()));
+    Optional<Run> twin = findTwin(run, checked.keys().stream(), claims);
     if (twin.isPresent()) {
       return new Entry(run, entry.preview(), Optional.of(Omission.DUPLICATE), twin);
+    }
+    Optional<Run> rejected =
+        findTwin(run, Stream.concat(checked.keys().stream(), checked.input().stream()), rejections);
+    if (rejected.isPresent()) {
+      return new Entry(run, entry.preview(), Optional.of(Omission.REJECTED), rejected);
     }
     checked.keys().forEach(it -> claim(it, run, Instant.MAX));
     var excluded =
@@ -276,17 +300,38 @@ final class RepairPlanner {
     return new Entry(run, entry.preview(), excluded, Optional.empty());
   }
 
+  /** A write that was made or rejected before this run began belongs to other work. */
+  private Optional<Run> findTwin(Run run, Stream<Key> own, Map<Key, Claim> others) {
+    Repair.Selection selection = repair.selection();
+    return own.flatMap(it -> Optional.ofNullable(others.get(it)).stream())
+        .filter(it -> it.at().isAfter(run.startedAt()))
+        .map(Claim::run)
+        .findFirst()
+        .filter(_ -> !selection.resendsEqual() && !selection.included().contains(run.id()));
+  }
+
   private void claim(Key key, Run run, Instant at) {
-    claims.merge(key, new Claim(run, at), (old, next) -> next.at().isAfter(old.at()) ? next : old);
+    claims.merge(key, new Claim(run, at), Claim::later);
   }
 
   private static Key keyOf(Run run, String digest) {
     return new Key(run.owner().team(), digest);
   }
 
+  private static Stream<Key> keysOf(Run run, RunWork work, String digest) {
+    return work.withOriginals(digest).stream().map(it -> keyOf(run, it));
+  }
+
   private static Key keyOfInput(Run run, RunWork work) {
     return keyOf(
-        run, String.join(" ", work.input(), run.workflow(), run.owner().endUser().orElse("")));
+        run,
+        String.join(
+            " ",
+            work.inputDigest(),
+            run.due().orElse(""),
+            run.namespace(),
+            run.workflow(),
+            run.owner().endUser().orElse("")));
   }
 
   private RunId idOf(Run run) {

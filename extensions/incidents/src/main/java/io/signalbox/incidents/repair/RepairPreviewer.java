@@ -38,9 +38,14 @@ record RepairPreviewer(ApiCall call, RepairWorker worker) {
       @JsonUnwrapped RetryPreview preview,
       Instant startedAt,
       Optional<String> endUser,
-      List<Write> writes,
+      @JsonUnwrapped Content content,
       Optional<RepairPlanner.Omission> leftOut,
       Optional<String> sameAs) {}
+
+  /** The input is shown only for a run that no write identifies. */
+  private record Content(List<Write> writes, Optional<JsonNode> input) {
+    static final Content NONE = new Content(List.of(), Optional.empty());
+  }
 
   private record Write(String task, String target, Optional<JsonNode> arguments) {}
 
@@ -53,30 +58,29 @@ record RepairPreviewer(ApiCall call, RepairWorker worker) {
     Instant deadline = NodeClock.now().plus(MAX_TIME);
     List<String> shown =
         runs.stream().sorted(Comparator.comparing(dismissed::contains)).limit(MAX_RUNS).toList();
-    Map<String, List<Write>> writes = new HashMap<>();
+    Map<String, Content> contents = new HashMap<>();
     RepairPlanner.Plan plan =
         new RepairPlanner(worker.store(), worker.keys(), worker.repair())
             .plan(
                 shown,
                 dismissed,
                 worker::preview,
-                (run, unsent) ->
-                    writes.put(
-                        run.id(),
-                        unsent.stream().limit(MAX_WRITES).map(it -> disclose(run, it)).toList()),
+                (run, input, unsent) -> contents.put(run.id(), disclose(run, input, unsent)),
                 () -> NodeClock.now().isBefore(deadline));
     List<Item> items =
         plan.entries().stream()
-            .map(it -> describe(it, writes.getOrDefault(it.run().id(), List.of())))
+            .map(it -> describe(it, contents.getOrDefault(it.run().id(), Content.NONE)))
             .toList();
     Preview preview = new Preview(true, runs.size(), others, plan.isCompared(), items);
     // A stored response would keep a copy of content that may be erased later.
     JsonNode stored = Json.tree(preview);
-    stored.path("runs").forEach(it -> ((ObjectNode) it).remove(List.of("writes", "endUser")));
+    stored
+        .path("runs")
+        .forEach(it -> ((ObjectNode) it).remove(List.of("writes", "input", "endUser")));
     return ApiResponse.ok(preview).withReplayBody(stored);
   }
 
-  private Item describe(RepairPlanner.Entry entry, List<Write> writes) {
+  private Item describe(RepairPlanner.Entry entry, Content content) {
     RetryPreview preview = entry.preview();
     if (entry.omission().isPresent()) {
       Optional<String> reason = entry.omission().map(RepairPlanner.Omission::reason);
@@ -99,21 +103,40 @@ record RepairPreviewer(ApiCall call, RepairWorker worker) {
         preview,
         entry.run().startedAt(),
         entry.run().owner().endUser(),
-        writes,
+        content,
         entry.omission(),
         twin);
   }
 
+  private Content disclose(RepairPlanner.Run run, JsonNode input, List<RunWork.Write> unsent) {
+    List<Write> writes =
+        unsent.stream()
+            .limit(MAX_WRITES)
+            .map(
+                it ->
+                    new Write(
+                        it.call().task(),
+                        it.call().target(),
+                        disclose(run, it.run(), it.namespace(), it.arguments())))
+            .toList();
+    return new Content(
+        writes,
+        unsent.stream().anyMatch(RunWork.Write::hasValue) || input.isEmpty()
+            ? Optional.empty()
+            : disclose(run, run.id(), run.namespace(), input));
+  }
+
   /** A large value is left to the run's history, because it would be loaded after the masking. */
-  private Write disclose(RepairPlanner.Run run, RunWork.Write write) {
-    Optional<JsonNode> arguments =
-        Optional.of(write.arguments())
-            .filter(_ -> call.caller().rights().allowsIn(write.namespace(), "run:read"))
+  private Optional<JsonNode> disclose(
+      RepairPlanner.Run run, String source, String namespace, JsonNode value) {
+    Optional<JsonNode> shown =
+        Optional.of(value)
+            .filter(_ -> call.caller().rights().allowsIn(namespace, "run:read"))
             .filter(it -> BlobExternalizer.findReferences(it).isEmpty())
             .filter(it -> it.toString().length() <= MAX_ARGUMENTS_LENGTH)
-            .map(it -> mask(new RunId(call.tenant(), write.run()), it));
-    arguments.ifPresent(_ -> call.noteReading(run.owner(), "excerpts", call.endpoint().pattern()));
-    return new Write(write.call().task(), write.call().target(), arguments);
+            .map(it -> mask(new RunId(call.tenant(), source), it));
+    shown.ifPresent(_ -> call.noteReading(run.owner(), "excerpts", call.endpoint().pattern()));
+    return shown;
   }
 
   private JsonNode mask(RunId run, JsonNode arguments) {

@@ -169,7 +169,7 @@ public record RepairRoutes(ExtensionContext node, ModuleClients modules) {
   private ApiResponse begin(ApiCall call, Repair repair, List<Candidate> runs) {
     if (runs.isEmpty()) {
       throw ProblemException.conflict(
-          "The problem has no unfinished run that you may retry. Chats, jobs and single calls are never sent again, and dismissed runs only if you include them.");
+          "The problem has no unfinished run that you may retry. Ask a lead or the owner about the runs of others. Chats, jobs and single calls are never sent again, and dismissed runs only if you include them.");
     }
     if (!repair.resendsUnknown() && runs.stream().noneMatch(Candidate::isFaulted)) {
       throw ProblemException.conflict(

@@ -80,7 +80,7 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
                 runs,
                 Set.of(),
                 this::inspectOrSkip,
-                (_, _) -> {},
+                (_, _, _) -> {},
                 () -> !renewals.tryAcquire() || store.renew(repair));
     Map<String, String> reasons = new HashMap<>();
     for (RepairPlanner.Entry it : plan.entries()) {
