@@ -94,7 +94,7 @@ class SafeRetriesTest {
     assertThat(client.run("r").retryResendingUnknown().status())
         .isEqualTo(RunHandle.Status.RUNNING);
     assertThat(bodies).containsExactly("{}", "{\"resendUnknown\":true}");
-    assertThat(requests.getLast().getRequestURI()).hasPath("/v1/runs/r/retry");
+    assertThat(requests.get(requests.size() - 1).getRequestURI()).hasPath("/v1/runs/r/retry");
   }
 
   @Test
