@@ -52,9 +52,9 @@ export function describeChange({ kind, name, version, previousVersion }: Change)
 
 /** Names the runs, the customers and the team that a problem concerns. */
 export function describeExtent(problem: Problem): string {
-  const { runs, since, team, subject, code, customerCount = 0, latestCustomers = [] } = problem
+  const { runs, since, team, code, customerCount = 0, latestCustomers = [] } = problem
   // A refused key or delivery has started no run.
-  const extent = subject.kind === 'hook' || code.startsWith('key_') ? 'Refused' : countOf(runs, 'run')
+  const extent = /^(key|hook|signature)_/.test(code) ? 'Refused' : countOf(runs, 'run')
   const [latest] = latestCustomers
   const others = customerCount > 1 ? ` and ${countOf(customerCount - 1, 'other customer')}` : ''
   return [`${extent} since ${moment(since)}`, latest && latest + others, team && `Team ${team}`]

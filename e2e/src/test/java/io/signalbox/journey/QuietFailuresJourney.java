@@ -90,9 +90,12 @@ class QuietFailuresJourney {
     assertThat(preview.findValuesAsText("order")).containsExactlyInAnyOrder("a", "b", "b");
 
     outside.on("/stock", _ -> Said.json(200, "{}"));
-    admin.post(path, "{}").expect(202);
-    Eventually.get("the repair's end", () -> admin.get(path).json(), it -> it.has("endedAt"));
-    assertThat(countNotices("journey/gifts")).containsExactly(1L);
+    // The second repair only skips the duplicate.
+    for (int i = 0; i < 2; i++) {
+      admin.post(path, "{}").expect(202);
+      Eventually.get("the repair's end", () -> admin.get(path).json(), it -> it.has("endedAt"));
+      assertThat(countNotices("journey/gifts")).containsExactly(1L);
+    }
 
     outside.on("/stock", _ -> Said.json(401, "{}"));
     publishGift("4", "c");

@@ -151,7 +151,6 @@ public final class ProblemTable {
       """
       update problem p set opened_at = now(), openings = openings + 1, notice_due = true from repair r
       where r.problem = p.id and p.state = 'open' and r.ended_at > p.opened_at and r.detail is null
-        and exists (select from repair_run where repair = r.id and state = 'repaired')
         and exists (select from problem_occurrence o where o.problem = p.id and o.run = any (?) and o.at > r.ended_at)
       returning p.id
       """;
