@@ -4,7 +4,7 @@ document:
   dsl: '1.0.3'
   namespace: compliance
   name: pull-request-review
-  version: '4.0.1'
+  version: '4.1.0'
   title: Compliance review of a pull request
 
 do:
@@ -103,14 +103,14 @@ use:
       set:
         console: http://127.0.0.1:7420
         repositories: {}
-        fallback: { owner_team: unknown, data_class: unknown, jira_project: COMP, slack_channel: C0COMPLIANCE }
+        fallback: { owner_team: unknown, data_class: unknown }
         policies: []
         rules: []
         askFrom: { default: medium }
         skip: [package-lock.json, pnpm-lock.yaml, yarn.lock, Cargo.lock, composer.lock, Gemfile.lock, go.sum, poetry.lock, uv.lock]
         partSize: 100000
         officers: { approvers: ['role:compliance-officer'], notify: [], expires: PT24H }
-        escalation: { after: PT1H, to: ['role:security-lead'], notify: [], slack_channel: C0SECURITY }
+        escalation: { after: PT1H, to: ['role:security-lead'], notify: [] }
         ticket: { type: Task, open: To Do, closed: Done }
       export: { as: '${ { defaults: ., settings: ., repository: .fallback, request: $input, pr: $input, problems: [] } }' }
 
@@ -121,8 +121,10 @@ use:
             try:
               - readTeam:
                   run: { workflow: { namespace: compliance, name: team, version: latest, input: {} } }
-                  export: { as: '${ ($context.defaults * .) as $settings | $context + { $settings, repository: $settings.fallback } }' }
-            catch: { when: '${ $error.code == "workflow_not_found" }' }
+            catch:
+              when: ${ $error.code == "workflow_not_found" }
+              do: [{ sample: { set: { fallback: { jira_project: COMP, slack_channel: C0COMPLIANCE }, escalation: { slack_channel: C0SECURITY } } } }]
+            export: { as: '${ ($context.defaults * .) as $settings | $context + { $settings, repository: $settings.fallback } }' }
         - repository:
             try:
               - listed:
@@ -305,7 +307,7 @@ use:
     readRecord:
       call: read
       with: { tool: github.get-review-record, arguments: { subject: '${ $context.latest | "\(.repositoryId)#\(.number)" }' } }
-      export: { as: '${ $context + { record: ({ rejections: [], secrets: [] } + .), ticket: ($context.ticket // .ticket) } }' }
+      export: { as: '${ $context + { record: ({ rejections: [], secrets: [] } + .), ticket: (if $context.repository.jira_project then $context.ticket // .ticket else null end) } }' }
 
     updateRecord:
       call: write
@@ -533,12 +535,13 @@ use:
               label: ${ $context.pr.name | ascii_downcase }
             export: { as: '${ $context + . }' }
         - inJira:
+            if: ${ $context.repository.jira_project != null }
             try:
               - file: { call: fileTicket, timeout: { after: PT2M } }
             catch:
               do:
                 - withoutJira: { call: noteProblem, with: { text: '${ "The ticket may be missing or out of date. \($error.detail)" }' } }
-        - keep: { if: '${ $context.ticket != $context.record.ticket }', call: updateRecord, with: { ticket: '${ $context.ticket }' } }
+        - keep: { if: '${ $context.ticket != null and $context.ticket != $context.record.ticket }', call: updateRecord, with: { ticket: '${ $context.ticket }' } }
 
     # A pull request has one ticket, which is opened again if necessary.
     fileTicket:
@@ -582,7 +585,7 @@ use:
       try:
         # A repository's own `notify` channels replace this message, because theirs have buttons.
         - postMessage:
-            if: ${ $context.repository.notify | length == 0 }
+            if: ${ $context.repository | .slack_channel != null and (.notify | length == 0) }
             call: write
             with:
               tool: ${ if $context.message then "slack.update-message" else "slack.post-message" end }
@@ -649,6 +652,7 @@ use:
               do:
                 - patience: { wait: '${ $context.settings.escalation.after }' }
                 - remind:
+                    if: ${ ($context.settings.escalation.slack_channel // $context.repository.slack_channel) != null }
                     call: alert
                     with:
                       channel: ${ $context.settings.escalation.slack_channel }
@@ -783,7 +787,7 @@ use:
         - eachChannel:
             for:
               each: channel
-              in: ${ reduce (.channel // empty, $context.repository.slack_channel, $context.settings.fallback.slack_channel) as $it ([]; . + ([$it] - .)) }
+              in: ${ reduce (.channel, $context.repository.slack_channel, $context.settings.fallback.slack_channel | values) as $it ([]; . + ([$it] - .)) }
             while: ${ .ts == null }
             do:
               - inSlack:
@@ -806,7 +810,7 @@ use:
               tool: github.create-comment
               arguments: >-
                 ${ ($context.pr | { owner, repo, number }) + { body:
-                   "The compliance review \(.what), and Slack could not be told. Ask a Signalbox operator to open run \($workflow.id)." } }
+                   "The compliance review \(.what). Ask a Signalbox operator to open run \($workflow.id)." } }
 
     read:
       try:

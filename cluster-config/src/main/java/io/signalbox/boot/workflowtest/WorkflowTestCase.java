@@ -22,6 +22,7 @@ import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -75,15 +76,19 @@ record WorkflowTestCase(String name, DryRun request, ObjectNode expected) {
                       "The task " + it.task() + " needs a stand-in with " + it.wants() + "."));
     }
     failures.addAll(result.warnings());
-    compare("", expected, actual.set("calls", callsByTask(workflow, result)), failures);
+    compare("", expected, actual.set("calls", callsByTask(workflow, rules, result)), failures);
     return failures;
   }
 
-  /** Lists the arguments of each task's calls, under both its name and its pointer. */
-  private static ObjectNode callsByTask(WorkflowDefinition workflow, DryRunResult result) {
+  /** Lists the arguments of each task's calls, under its name, its pointer and its tool. */
+  private static ObjectNode callsByTask(
+      WorkflowDefinition workflow, TenantRules rules, DryRunResult result) {
     ObjectNode calls = Json.object();
+    rules.tools().keySet().forEach(calls::putArray);
+    Set<String> tasks = new HashSet<>();
     for (WorkflowStep step : workflow.steps().values()) {
       if (step.task() instanceof WorkflowTask.Call) {
+        tasks.add(step.name());
         calls.putArray(step.name());
         calls.putArray(step.pointer());
       }
@@ -94,6 +99,9 @@ record WorkflowTestCase(String name, DryRun request, ObjectNode expected) {
       if (step != null && (it.wants().equals("result") || RejectionRule.isApproval(step))) {
         calls.withArrayProperty(step.name()).add(it.with());
         calls.withArrayProperty(step.pointer()).add(it.with());
+        if (rules.tools().containsKey(it.what()) && !tasks.contains(it.what())) {
+          calls.withArrayProperty(it.what()).add(it.with());
+        }
       }
     }
     return calls;

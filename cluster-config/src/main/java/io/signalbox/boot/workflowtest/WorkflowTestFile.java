@@ -66,7 +66,7 @@ record WorkflowTestFile(
       }
       fields.validate();
       WorkflowDefinition workflow = readWorkflow(source);
-      return new WorkflowTestFile(workflow, readRules(workflow, resources), tests);
+      return new WorkflowTestFile(workflow, readRules(workflow, tests, resources), tests);
     } catch (RefusalException e) {
       throw invalid(file, e);
     }
@@ -81,7 +81,8 @@ record WorkflowTestFile(
     };
   }
 
-  private static TenantRules readRules(WorkflowDefinition workflow, List<Path> files)
+  private static TenantRules readRules(
+      WorkflowDefinition workflow, List<WorkflowTestCase> tests, List<Path> files)
       throws IOException {
     var resources = new Resources();
     JsonNode undefinedTool = parse(Path.of(""), UNDEFINED_TOOL);
@@ -95,6 +96,13 @@ record WorkflowTestFile(
         }
       }
     }
+    // A stand-in may name a tool whose name the workflow computes.
+    tests.stream()
+        .flatMap(it -> it.request().standIns().stream())
+        .map(it -> it.task())
+        .filter(it -> it.matches("[A-Za-z0-9][\\w.-]{0,63}") && InternalTools.find(it).isEmpty())
+        .filter(it -> workflow.steps().values().stream().noneMatch(step -> step.name().equals(it)))
+        .forEach(it -> resources.add(ResourceId.TOOL, it, undefinedTool));
     for (Path file : files) {
       resources.read(file);
     }

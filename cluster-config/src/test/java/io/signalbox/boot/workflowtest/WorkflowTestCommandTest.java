@@ -33,6 +33,8 @@ class WorkflowTestCommandTest {
           """
     0 | 1 passed | input: {to: a}, standIns: [{task: ask, decision: reject}, SENDS], expect: {output: 1.0, calls: {ask: [{}, {}]}}
     0 | 1 passed | standIns: [{task: ask, decision: approve, data: {to: b}}, {task: send, status: 404}], expect: {error: {status: 404}, calls: {send: [{to: b}]}}
+    0 | 1 passed | input: {to: a}, standIns: [{task: ask, decision: approve}, {task: mail, result: 1}], expect: {calls: {mail: [{to: a}]}}
+    1 | task mail, matched no request | input: {to: a}, standIns: [SENDS, {task: mail, result: 2}]
     1 | task sned, matched no request | input: {to: a}, standIns: [SENDS, {task: sned, result: 1}]
     1 | Stand-in 3 | input: {to: a}, standIns: [SENDS, {task: send, result: 2}]
     1 | null found | standIns: [SENDS]
@@ -84,6 +86,11 @@ class WorkflowTestCommandTest {
     write(
         folder, "{resources: [tools.yaml], tests: [{name: t, input: {to: a}, standIns: [SENDS]}]}");
     assertThat(run(folder.resolve("mail.yaml"), 1)).contains("'subject' not found");
+  }
+
+  @Test
+  void theComplianceReviewPassesItsTests() {
+    assertThat(run(Path.of("../examples/compliance"), 0)).contains(" 0 failed");
   }
 
   @Test

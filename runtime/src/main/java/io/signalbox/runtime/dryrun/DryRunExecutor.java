@@ -248,10 +248,16 @@ public final class DryRunExecutor {
     }
 
     private List<RunInput.Performed> call(RunEvent.CallDispatched call) {
-      // The stub of a fact has the name of its tool.
+      // A fact has no task, so its stub must name the tool. Any other tool's stub may.
       String task = lookups.contains(call.id()) ? call.target() : call.task();
+      Predicate<TaskStub> answers = it -> it.result().isPresent() || it.status().isPresent();
       Optional<TaskStub> stub =
-          next(task, "result", it -> it.result().isPresent() || it.status().isPresent());
+          next(task, "result", answers)
+              .or(
+                  () ->
+                      call.kind() == CallKind.TOOL
+                          ? next(call.target(), "result", answers)
+                          : Optional.empty());
       Optional<Outcome> outcome = checkArguments(call).or(() -> stub.map(StubResponder::outcome));
       recordRequest(
           call.id(),
