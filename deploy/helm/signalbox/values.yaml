@@ -14,8 +14,8 @@ secrets:
   # A Secret with the entries admin-key (at least 20 characters), cluster-secret (at least 16 characters, known only to
   # the nodes), database-url, database-user and database-password.
   name: signalbox
-  # A Secret with tls.crt, tls.key and ca.crt, in the format of cert-manager. It enables mutual TLS between nodes. If
-  # empty, only the network policy protects the cluster port.
+  # A Secret with tls.crt, tls.key and ca.crt, in the format of cert-manager. Nodes use it for mutual TLS. If empty, they
+  # derive a key from cluster-secret. An upgraded installation does so once it is finalized and all pods have stopped.
   tls: ""
   # A Secret whose entry audit.key holds the Ed25519 private and public key, in PEM, that signs audit checkpoints.
   # docs/administration/audit.md shows how to create it. If empty, every pod generates its own key.

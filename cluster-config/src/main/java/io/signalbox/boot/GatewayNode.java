@@ -9,6 +9,7 @@ import io.signalbox.boot.cluster.FormatLevelStore;
 import io.signalbox.boot.cluster.NodeRegistry;
 import io.signalbox.boot.cluster.ShutdownSignals;
 import io.signalbox.boot.config.BootSettings;
+import io.signalbox.boot.config.ClusterSettings;
 import io.signalbox.boot.config.InvalidConfigurationException;
 import io.signalbox.boot.config.ServerArguments;
 import io.signalbox.boot.postgres.DataFolders;
@@ -159,10 +160,10 @@ public final class GatewayNode implements AutoCloseable {
     try {
       // The journal's projections cannot run without the audit key.
       CheckpointSigner.validateKeyFile(Path.of(config.getString(AUDIT_KEY)));
+      ClusterSettings cluster = ClusterFormation.chooseTransport(settings.cluster(), store::open);
       Config fullConfig =
-          store.withJournalConfig(
-              ClusterFormation.pekkoConfig(settings.cluster()).withFallback(config));
-      var setup = ClusterFormation.setup(fullConfig, settings.cluster(), store::open);
+          store.withJournalConfig(ClusterFormation.pekkoConfig(cluster).withFallback(config));
+      var setup = ClusterFormation.setup(fullConfig, cluster, store::open);
       ActorSystem<Void> system =
           ActorSystem.create(Behaviors.empty(), NAME, setup.and(store.journalPool()));
       startedSystem = Optional.of(system);

@@ -4,6 +4,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
+import io.signalbox.boot.cluster.ClusterFormation;
+import io.signalbox.boot.config.ClusterSettings;
 import io.signalbox.http.rest.ops.UnsafeState;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +34,14 @@ final class NodeSafetyCheck {
               "Create a master key with `openssl rand -hex 32 > content.key`, set signalbox.runtime.erasure.key-file to that file on every node, and restart. Earlier content stays unencrypted.",
               List.of()));
     }
+    if (hasOpenClusterPort(config)) {
+      states.add(
+          UnsafeState.of(
+              "cluster_unencrypted",
+              "The nodes talk without TLS, so anybody who reaches the cluster port can read their traffic and act as a node.",
+              "Finalize the upgrade and stop all nodes. Pods of the chart use TLS when they start again. Give other nodes signalbox.cluster.discovery.secret without seeds or discovery.method, or certificates in signalbox.cluster.tls.",
+              List.of()));
+    }
     List<String> samples = findSamples("signalbox", config.getValue("signalbox")).sorted().toList();
     if (!samples.isEmpty()) {
       states.add(
@@ -52,6 +62,17 @@ final class NodeSafetyCheck {
       states.add(UnsafeState.of("java_vulnerable", problem, remedy, List.of()));
     }
     return states;
+  }
+
+  /** Only the settings of a running node name its transport. */
+  private static boolean hasOpenClusterPort(Config config) {
+    if (!config.hasPath(ClusterFormation.USES_TLS)
+        || config.getBoolean(ClusterFormation.USES_TLS)) {
+      return false;
+    }
+    String bound = config.getString("signalbox.cluster.bind-host");
+    return !ClusterSettings.isLoopback(
+        bound.isEmpty() ? config.getString("signalbox.cluster.host") : bound);
   }
 
   private static Stream<String> findSamples(String path, ConfigValue value) {

@@ -3,8 +3,10 @@ package io.signalbox.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.signalbox.boot.cluster.ClusterFormation;
 import io.signalbox.http.rest.ops.UnsafeState;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class NodeSafetyCheckTest {
@@ -33,6 +35,30 @@ class NodeSafetyCheckTest {
     assertThat(find("", false, "25.0.6"))
         .extracting(UnsafeState::code)
         .containsExactly("database_unencrypted");
+  }
+
+  @Test
+  void aClusterPortWithoutTlsIsListedIfOtherMachinesCanReachIt() {
+    assertThat(ofCluster(false, "10.1.2.3", "")).containsExactly("cluster_unencrypted");
+    assertThat(ofCluster(false, "127.0.0.1", "0.0.0.0")).containsExactly("cluster_unencrypted");
+    assertThat(ofCluster(false, "127.0.0.1", "")).isEmpty();
+    assertThat(ofCluster(true, "10.1.2.3", "")).isEmpty();
+  }
+
+  private static List<String> ofCluster(boolean usesTls, String host, String bound) {
+    var settings =
+        Map.of(
+            ClusterFormation.USES_TLS,
+            usesTls,
+            "signalbox.cluster.host",
+            host,
+            "signalbox.cluster.bind-host",
+            bound);
+    return NodeSafetyCheck.find(
+            ConfigFactory.parseMap(settings), true, Runtime.Version.parse("25.0.6"), List.of())
+        .stream()
+        .map(UnsafeState::code)
+        .toList();
   }
 
   @Test

@@ -38,12 +38,16 @@ final class FaultCampaign {
   /** A test of at least this length fails unless every kind of fault has fired. */
   private static final Duration COMPLETE_LENGTH = Duration.ofMinutes(30);
 
+  /** A shorter test has time for the long cut from the database only if it names that fault. */
+  private static final Duration LONG_CUT_LENGTH = Duration.ofMinutes(10);
+
   private final PartitionTestPlan plan;
   private final FaultInjectionCluster cluster;
   private final FaultSchedule schedule;
   private final PartitionTestReport report;
   private final Set<FaultKind> kinds;
   private boolean mustCheckMinority;
+  private boolean mustCheckLostDatabase;
   private boolean mayKillAll = true;
 
   FaultCampaign(
@@ -57,6 +61,10 @@ final class FaultCampaign {
     this.report = report;
     this.kinds = Set.copyOf(kinds);
     this.mustCheckMinority = kinds.contains(FaultKind.SPLIT);
+    this.mustCheckLostDatabase =
+        kinds.contains(FaultKind.NO_DATABASE)
+            && plan.nodes() > 1
+            && (plan.only().isPresent() || plan.length().compareTo(LONG_CUT_LENGTH) >= 0);
   }
 
   /** Partitions one node from the others, and reports it if the node does not stop itself. */
@@ -96,6 +104,11 @@ final class FaultCampaign {
           "faults",
           TestRounds.Builds.ONLY_CURRENT,
           () -> {
+            if (mustCheckLostDatabase) {
+              mustCheckLostDatabase = false;
+              int index = Math.floorMod(plan.seed(), plan.nodes());
+              new LostDatabaseCheck(cluster, cluster.hosts().get(index)).run(report);
+            }
             if (mustCheckMinority) {
               mustCheckMinority = false;
               checkMinorityStops();

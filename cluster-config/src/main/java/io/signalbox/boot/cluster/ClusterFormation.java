@@ -3,9 +3,12 @@ package io.signalbox.boot.cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.config.ClusterSettings;
+import io.signalbox.boot.config.DiscoverySettings;
 import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.support.platform.BuildInfo;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -16,10 +19,40 @@ import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Configures a node's actor system for its cluster. */
 public final class ClusterFormation {
+  /** The path at which {@link #pekkoConfig} says whether the traffic between nodes has TLS. */
+  public static final String USES_TLS = "io.signalbox.cluster-uses-tls";
+
+  private static final Logger log = LoggerFactory.getLogger(ClusterFormation.class);
+
   private ClusterFormation() {}
+
+  /**
+   * Returns the settings with which a node talks to its peers. The chart cannot tell an
+   * installation from an upgrade under every deployment tool, so its pods ask the database, and use
+   * TLS unless they may meet a node without it. If a pod is wrong, it is refused and asks again at
+   * its restart.
+   */
+  public static ClusterSettings chooseTransport(
+      ClusterSettings settings, NodeRegistry.ConnectionSource database) {
+    ClusterSettings secure = settings.withoutContactPoint();
+    if (settings.discovery().method() != DiscoverySettings.Method.KUBERNETES
+        || !secure.derivesTlsKey()) {
+      return settings;
+    }
+    try (Connection connection = database.open()) {
+      return NodeRegistry.mayMeetPlainPeer(connection, settings.discovery().secret())
+          ? settings
+          : secure;
+    } catch (SQLException e) {
+      log.debug("The database is new or away, so this node uses TLS.", e);
+      return secure;
+    }
+  }
 
   /** Returns the Pekko settings that application.conf cannot derive from the cluster settings. */
   public static Config pekkoConfig(ClusterSettings settings) {
@@ -38,9 +71,14 @@ public final class ClusterFormation {
       overrides.put("pekko.io.tcp.worker-dispatcher", "pekko.actor.default-dispatcher");
       overrides.put("pekko.io.tcp.management-dispatcher", "pekko.actor.default-dispatcher");
     }
+    // ClusterMembership downs nodes, so the resolver that application.conf names must never act.
+    overrides.put("pekko.cluster.split-brain-resolver.stable-after", "3650d");
+    overrides.put("pekko.cluster.split-brain-resolver.down-all-when-unstable", "off");
     // Pekko would log every setting, including the secrets.
     overrides.put("pekko.log-config-on-start", false);
-    if (settings.tls().isPresent() || settings.derivesTlsKey()) {
+    boolean usesTls = settings.tls().isPresent() || settings.derivesTlsKey();
+    overrides.put(USES_TLS, usesTls);
+    if (usesTls) {
       overrides.put("pekko.remote.artery.transport", "tls-tcp");
     }
     return ConfigFactory.parseMap(overrides, "the cluster's settings");

@@ -5,7 +5,12 @@ import io.signalbox.boot.cluster.NodeRegistry.Roster;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -25,12 +30,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps this node's cluster in agreement with the database. A node downs others only after it has
  * evicted them there, and stops when it finds itself evicted. So one side of every partition goes
- * on, however small it is, and no node is downed while the database is away.
+ * on, however small it is, a node that has lost the database gives up its shards, and no node is
+ * downed while the database is away for all.
  */
 public final class ClusterMembership implements Extension {
-  static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-
   private static final Logger log = LoggerFactory.getLogger(ClusterMembership.class);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(3);
 
   /** After an outage, the network gets time to heal, and then the larger side claims first. */
@@ -55,6 +60,7 @@ public final class ClusterMembership implements Extension {
   private final ActorSystem<?> system;
   private final Cluster cluster;
   private final NodeRegistry registry;
+  private final DowningRules rules;
   private final Future<?> stopped;
   private final Set<String> rivalsOfPreviousRelease = ConcurrentHashMap.newKeySet();
   private volatile boolean isStarting = true;
@@ -66,6 +72,7 @@ public final class ClusterMembership implements Extension {
     this.registry =
         new NodeRegistry(
             database, cluster.selfAddress().toString(), incarnation(cluster.selfMember()), secret);
+    this.rules = DowningRules.from(system.settings().config());
     this.stopped = system.getWhenTerminated().toCompletableFuture();
   }
 
@@ -120,7 +127,7 @@ public final class ClusterMembership implements Extension {
    * Returns whether a larger side reaches the database and will evict this one there. A node that
    * has just started is slow, so it also gives way to an equal side that has the oldest member.
    */
-  boolean hasWorkingMajority(List<Member> others, Roster roster) {
+  private boolean hasWorkingMajority(List<Member> others, Roster roster) {
     List<Peer> working = connected(others, roster);
     int lead = working.size() - (members().size() - others.size());
     boolean isNewcomer =
@@ -131,7 +138,7 @@ public final class ClusterMembership implements Extension {
   }
 
   /** Returns whether the other side is larger, or is as large and has the lowest address. */
-  boolean isOutnumberedBy(List<Member> others) {
+  private boolean isOutnumberedBy(List<Member> others) {
     List<Member> members = members();
     return 2 * others.size() > members.size()
         || (2 * others.size() == members.size() && others.contains(members.getFirst()));
@@ -153,12 +160,16 @@ public final class ClusterMembership implements Extension {
       stop("The larger side of a partition has a node of release 0.5");
       return false;
     }
+    return evict(others, "is unreachable");
+  }
+
+  private boolean evict(List<Member> others, String reason) throws SQLException {
     if (!registry.evict(others.stream().map(ClusterMembership::incarnation).toList())) {
       return false;
     }
     // A new incarnation may have taken an address in the meantime.
     for (Member evicted : members().stream().filter(others::contains).toList()) {
-      log.warn("Node {} is unreachable. Other nodes take over its work.", evicted.address());
+      log.warn("Node {} {}. Other nodes take over its work.", evicted.address(), reason);
       cluster.down(evicted.address());
     }
     return true;
@@ -182,11 +193,14 @@ public final class ClusterMembership implements Extension {
   private void sendHeartbeats() {
     long answeredAt = System.nanoTime();
     long unifiedAt = System.nanoTime();
+    Unchanged<List<Member>> partition = new Unchanged<>();
+    Map<Member, Unchanged<Optional<Instant>>> heartbeats = new HashMap<>();
     while (pause(POLL_INTERVAL)) {
       try {
+        List<Member> others = unreachable();
+        Duration stableFor = partition.observe(others);
         // During a partition, a node must learn of its eviction before its shards are taken over.
-        if (unreachable().isEmpty()
-            && System.nanoTime() - answeredAt < HEARTBEAT_INTERVAL.toNanos()) {
+        if (others.isEmpty() && System.nanoTime() - answeredAt < HEARTBEAT_INTERVAL.toNanos()) {
           continue;
         }
         Roster roster = heartbeat();
@@ -199,7 +213,8 @@ public final class ClusterMembership implements Extension {
         } else if (answeredAt - unifiedAt > SPLIT_TIMEOUT.toNanos()) {
           stop("Another cluster with an older node works on this database");
         } else {
-          downEndedNodes(roster);
+          resolvePartition(others, stableFor, roster);
+          evictSilentMembers(heartbeats, roster);
         }
       } catch (SQLException | RuntimeException e) {
         log.debug("Could not refresh this node's registration.", e);
@@ -208,11 +223,42 @@ public final class ClusterMembership implements Extension {
     }
   }
 
-  /** Nodes that have lost both their peers and the database need not wait for the resolver. */
-  private void downEndedNodes(Roster roster) throws SQLException {
-    List<Member> others = unreachable();
-    if (!others.isEmpty() && connected(others, roster).isEmpty()) {
+  /** Each side's leader decides. Nodes that have lost the database too need no such wait. */
+  private void resolvePartition(List<Member> others, Duration stableFor, Roster roster)
+      throws SQLException {
+    if (others.isEmpty() || !others.equals(unreachable())) {
+      return;
+    }
+    Duration wait =
+        rules.partitionWait(
+            members().size(), isOutnumberedBy(others), hasWorkingMajority(others, roster));
+    boolean isLeader = cluster.selfAddress().equals(cluster.state().getLeader());
+    if (connected(others, roster).isEmpty() || (isLeader && stableFor.compareTo(wait) >= 0)) {
       var _ = claim(others, roster);
+    }
+  }
+
+  /**
+   * Evicts the members that have lost only the database. They hear of it by gossip and stop, and
+   * Pekko moves their shards only once they no longer answer. Silence is measured on this node, so
+   * a jump of the database's clock evicts nobody.
+   */
+  private void evictSilentMembers(
+      Map<Member, Unchanged<Optional<Instant>>> heartbeats, Roster roster) throws SQLException {
+    List<Member> members = members();
+    heartbeats.keySet().retainAll(members);
+    List<Member> silent = new ArrayList<>();
+    for (Member member : members) {
+      var last = Optional.ofNullable(roster.heartbeats().get(incarnation(member)));
+      Duration silentFor = heartbeats.computeIfAbsent(member, _ -> new Unchanged<>()).observe(last);
+      if (!member.equals(cluster.selfMember())
+          && rules.hasLostDatabase(silentFor, roster.connectedFor())
+          && DowningRules.canTakeShards(cluster.getSelfRoles(), member.getRoles())) {
+        silent.add(member);
+      }
+    }
+    if (!silent.isEmpty() && members.contains(cluster.selfMember())) {
+      var _ = evict(silent, "has lost the database");
     }
   }
 
@@ -248,5 +294,19 @@ public final class ClusterMembership implements Extension {
 
   private static String incarnation(Member member) {
     return member.uniqueAddress().toString();
+  }
+
+  /** Measures how long a value has stayed the same. */
+  private static final class Unchanged<T> {
+    private Optional<T> last = Optional.empty();
+    private long sinceNanos;
+
+    Duration observe(T value) {
+      if (!last.equals(Optional.of(value))) {
+        last = Optional.of(value);
+        sinceNanos = System.nanoTime();
+      }
+      return Duration.ofNanos(System.nanoTime() - sinceNanos);
+    }
   }
 }

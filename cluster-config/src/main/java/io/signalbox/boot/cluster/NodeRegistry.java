@@ -7,8 +7,11 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.postgresql.PGConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeRegistry implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NodeRegistry.class);
   private static final int TIMEOUT_MILLIS = 5_000;
+  private static final int LEVEL_OF_RELEASE_0_6 = 9;
   private static final Duration LONGEST_GAP = Duration.ofSeconds(10);
 
   private static final String INSERT =
@@ -39,7 +43,7 @@ public final class NodeRegistry implements AutoCloseable {
             backend = case when pg_backend_pid() = ? then pg_backend_pid() else 0 end
         where incarnation = ? returning id, registered_at)
       select n.address, n.incarnation, n.admitted, n.joined, n.starting, n.evicted, n.backend,
-        n.secret_digest, n.id < self.id as older, n.seen_at > self.registered_at as heard,
+        n.secret_digest, n.seen_at, n.id < self.id as older, n.seen_at > self.registered_at as heard,
         n.seen_at > now() - interval '15 s' and node_holds(n.id) as connected
       from cluster_node n, self
       where n.id = self.id or n.seen_at > now() - interval '15 s' or n.joined and not n.evicted
@@ -105,10 +109,15 @@ public final class NodeRegistry implements AutoCloseable {
    * @param peers the nodes that may be running, oldest first
    * @param connectedFor how long this node has reached the database without a break. Soon after a
    *     break, the silence of another node means nothing.
+   * @param heartbeats the time of each incarnation's last heartbeat
    */
-  record Roster(boolean isEvicted, List<Peer> peers, Duration connectedFor) {}
+  record Roster(
+      boolean isEvicted,
+      List<Peer> peers,
+      Duration connectedFor,
+      Map<String, Instant> heartbeats) {}
 
-  private record Row(Peer node, boolean isEvicted) {}
+  private record Row(Peer node, boolean isEvicted, Instant seenAt) {}
 
   /**
    * Creates the registry of a node, which its first heartbeat registers.
@@ -124,9 +133,34 @@ public final class NodeRegistry implements AutoCloseable {
     this.secret = secret;
   }
 
+  /**
+   * Returns whether a node with this secret may meet a peer that does not derive TLS from it: a
+   * member that did not sign off, or an earlier release to which the operator can still roll back.
+   */
+  static boolean mayMeetPlainPeer(Connection connection, String secret) throws SQLException {
+    // The migrations have not run yet, so the newer columns may be missing.
+    String sql =
+        """
+        select incarnation, to_jsonb(n) ->> 'secret_digest' as digest,
+          joined and to_jsonb(n) ->> 'evicted' is distinct from 'true' as is_member,
+          newest_level <= ? and newest_level >= (select level from format_level) as is_earlier
+        from cluster_node n
+        """;
+    return Sql.query(
+            connection,
+            sql,
+            row ->
+                row.getBoolean("is_earlier")
+                    || (row.getBoolean("is_member")
+                        && digest(row.getString("incarnation"), secret)
+                            .equals(row.getString("digest"))),
+            LEVEL_OF_RELEASE_0_6)
+        .contains(true);
+  }
+
   /** Adds this node's row. The database refuses a node that cannot read its format. */
   public synchronized void register() throws SQLException {
-    String digest = secret.isEmpty() ? "" : digest(incarnation);
+    String digest = secret.isEmpty() ? "" : digest(incarnation, secret);
     Sql.update(connect(), INSERT, address, incarnation, FormatLevel.NEWEST, digest);
   }
 
@@ -151,7 +185,11 @@ public final class NodeRegistry implements AutoCloseable {
               .filter(it -> !isSelf(it) && (!it.isEvicted() || it.node().isConnected()))
               .map(Row::node)
               .toList(),
-          Duration.ofNanos(now - connectedAtNanos));
+          Duration.ofNanos(now - connectedAtNanos),
+          rows.stream()
+              .collect(
+                  Collectors.toMap(
+                      it -> it.node().incarnation(), Row::seenAt, (_, later) -> later)));
     } catch (SQLException e) {
       disconnect();
       throw e;
@@ -199,11 +237,11 @@ public final class NodeRegistry implements AutoCloseable {
             row.getBoolean("heard"),
             row.getBoolean("older"),
             row.getObject("backend") == null,
-            digest.isEmpty() || digest.equals(digest(row.getString("incarnation"))));
-    return new Row(node, row.getBoolean("evicted"));
+            digest.isEmpty() || digest.equals(digest(row.getString("incarnation"), secret)));
+    return new Row(node, row.getBoolean("evicted"), Sql.instant(row, "seen_at"));
   }
 
-  private String digest(String node) {
+  private static String digest(String node, String secret) {
     return Sha256.hex(node + " " + secret);
   }
 

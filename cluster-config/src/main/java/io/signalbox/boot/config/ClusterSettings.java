@@ -64,7 +64,15 @@ public record ClusterSettings(
     return tls.isEmpty() && !discovery.secret().isEmpty() && !mayMeetPreviousRelease;
   }
 
-  private static boolean isLoopback(String host) {
+  /** Returns these settings without a discovery method. */
+  public ClusterSettings withoutContactPoint() {
+    var secretOnly =
+        new DiscoverySettings(DiscoverySettings.Method.NONE, discovery.secret(), discovery.port());
+    return new ClusterSettings(host, port, seeds, roles, secretOnly, tls);
+  }
+
+  /** Returns whether only this machine can reach the host. */
+  public static boolean isLoopback(String host) {
     return host.startsWith("127.") || host.equals("localhost");
   }
 

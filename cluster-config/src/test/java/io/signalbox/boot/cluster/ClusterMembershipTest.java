@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CyclicBarrier;
@@ -50,7 +51,7 @@ class ClusterMembershipTest {
   private static final String SECRET = "only the nodes know this";
   private static final Duration POLL = Duration.ofMillis(100);
 
-  /** This is longer than a heartbeat counts, and than the resolver needs for a decision. */
+  /** This is longer than a heartbeat counts, and than a partition needs for a decision. */
   private static final Duration OUTAGE = Duration.ofSeconds(17);
 
   private final List<LightNode> nodes = new ArrayList<>();
@@ -143,6 +144,50 @@ class ClusterMembershipTest {
   }
 
   @Test
+  void anOutageThatEndsUnevenlyCostsNoNodeAndANodeThatAloneLosesTheDatabaseStops()
+      throws Exception {
+    startAtOnce(2);
+    LightNode leader = nodes.getFirst();
+    LightNode other = nodes.getLast();
+    leader.setDatabase(false);
+    other.setDatabase(false);
+    assertNobodyStops(OUTAGE);
+    other.setDatabase(true);
+    assertNobodyStops(OUTAGE);
+    leader.setDatabase(true);
+    assertNobodyStops(OUTAGE);
+
+    leader.setDatabase(false);
+
+    awaitCluster(List.of(other));
+    assertThat(leader.isStopping()).isTrue();
+  }
+
+  @Test
+  void aNodeThatComparesTheDowningProviderAdmitsThisReleaseAndJoinsIt() throws Exception {
+    Config earlier =
+        ConfigFactory.parseString(
+                """
+                pekko.cluster {
+                  downing-provider-class = "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
+                  split-brain-resolver.active-strategy = keep-oldest
+                  configuration-compatibility-check.checkers.pekko-cluster =
+                    "org.apache.pekko.cluster.JoinConfigCompatCheckCluster"
+                }
+                """)
+            .withFallback(LightNode.config(SECRET));
+    nodes.add(new LightNode(DATABASE, earlier).join());
+    add(SECRET).join();
+    awaitCluster(nodes);
+    nodes.getFirst().kill(nodes);
+    awaitCluster(nodes.subList(1, 2));
+
+    nodes.add(new LightNode(DATABASE, earlier).join());
+
+    awaitCluster(nodes.subList(1, 3));
+  }
+
+  @Test
   void aCutBetweenTheLeaderAndAnotherNodeCostsOnlyOneOfThem() throws Exception {
     startAtOnce(3);
     nodes.get(0).setLink(nodes.get(1), false);
@@ -158,8 +203,7 @@ class ClusterMembershipTest {
         ConfigFactory.parseString("signalbox.cluster.split-brain = " + strategy)
             .withFallback(LightNode.config(SECRET));
     Config slow =
-        ConfigFactory.parseString("pekko.cluster.split-brain-resolver.stable-after = 12s")
-            .withFallback(quick);
+        ConfigFactory.parseString("signalbox.cluster.stable-after = 12s").withFallback(quick);
     for (Config config : List.of(quick, slow, slow)) {
       nodes.add(new LightNode(DATABASE, config).join());
     }
@@ -171,7 +215,7 @@ class ClusterMembershipTest {
   @Test
   void aNewcomerDoesNotEvictTheNodeThatWasServing() throws Exception {
     Config slow =
-        ConfigFactory.parseString("pekko.cluster.split-brain-resolver.stable-after = 12s")
+        ConfigFactory.parseString("signalbox.cluster.stable-after = 12s")
             .withFallback(LightNode.config(SECRET));
     nodes.add(new LightNode(DATABASE, slow).join());
     add(SECRET).join();
@@ -205,7 +249,7 @@ class ClusterMembershipTest {
       String incarnation = member.uniqueAddress().toString();
       peers.add(new Peer(address, incarnation, Stage.READY, true, true, true, true, true));
     }
-    return new Roster(false, peers, Duration.ofMinutes(1));
+    return new Roster(false, peers, Duration.ofMinutes(1), Map.of());
   }
 
   @Test

@@ -6,17 +6,22 @@ import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.cluster.NodeRegistry.Peer;
 import io.signalbox.boot.cluster.NodeRegistry.Roster;
 import io.signalbox.boot.cluster.NodeRegistry.Stage;
+import io.signalbox.boot.config.ClusterSettings;
+import io.signalbox.boot.config.DiscoverySettings;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.IntStream;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -120,20 +125,35 @@ class NodeRegistryTest {
   }
 
   @Test
-  void aLargeClusterIsStableForAsLongAsPekkoRecommends() {
-    Duration configured = Duration.ofSeconds(3);
-    assertThat(
-            IntStream.of(3, 5, 10, 20, 50, 100)
-                .mapToLong(
-                    it -> DatabaseLease.extraWait(it, configured).plus(configured).toSeconds()))
-        .containsExactly(3L, 7L, 10L, 13L, 17L, 20L);
-    assertThat(DatabaseLease.extraWait(20, Duration.ofSeconds(30))).isZero();
+  void podsUseTlsUnlessTheyMayMeetANodeWithoutIt() throws Exception {
+    String secret = "only the nodes know this";
+    var discovery = new DiscoverySettings(DiscoverySettings.Method.KUBERNETES, secret, 7626);
+    var pod =
+        new ClusterSettings(
+            "10.1.2.3", 25520, List.of(), Set.of("api"), discovery, Optional.empty());
+    BooleanSupplier usesTls =
+        () -> ClusterFormation.chooseTransport(pod, NodeRegistryTest::open).derivesTlsKey();
+    try (NodeRegistry secure = register("a", "tls " + secret)) {
+      assertThat(secure.found()).isTrue();
+      assertThat(usesTls.getAsBoolean()).as("beside a new installation").isTrue();
+    }
+    try (NodeRegistry plain = register("b", secret)) {
+      assertThat(plain.found()).isTrue();
+      assertThat(usesTls.getAsBoolean()).as("during a rollout").isFalse();
+    }
+    assertThat(usesTls.getAsBoolean()).as("after a full stop").isTrue();
+
+    update("update cluster_node set newest_level = 9");
+    update("update format_level set level = 9");
+    assertThat(usesTls.getAsBoolean()).as("while a rollback is possible").isFalse();
+    update("update format_level set level = " + FormatLevel.NEWEST);
+    assertThat(usesTls.getAsBoolean()).as("once the upgrade is finalized").isTrue();
   }
 
   private static boolean mayFound(boolean expectsPeers, int seconds, Peer... peers) {
     Duration waited = Duration.ofSeconds(seconds);
     return ClusterJoiner.mayFound(
-        new Roster(false, List.of(peers), waited), "self", expectsPeers, waited);
+        new Roster(false, List.of(peers), waited, Map.of()), "self", expectsPeers, waited);
   }
 
   private static Peer peer(String address, Stage stage, boolean isConnected, boolean isOlder) {
