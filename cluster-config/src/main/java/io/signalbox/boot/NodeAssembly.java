@@ -201,7 +201,8 @@ final class NodeAssembly implements AutoCloseable {
             Optional.of(settings.adminKey().administrator()),
             this::isHomedElsewhere,
             settings.http().askTimeout(),
-            eraser);
+            eraser,
+            extensions.settingsTypes());
     catalog.complete(runtime.connections());
     modelCallRules.complete(runtime.modelCallRules()::apply);
     transcripts.complete(runtime.transcripts());

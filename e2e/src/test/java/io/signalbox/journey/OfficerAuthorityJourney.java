@@ -148,7 +148,7 @@ class OfficerAuthorityJourney extends ComplianceReviewFixture {
               "{kind: http, description: Scans, risk: read, config: {method: get, url: '%s/sarif'}}"
                   .formatted(scanner.url()))
           .expect(201);
-      deployTeam("policies: []", "sarifTool: ci.sarif");
+      deployTeam("people: {}", "sarifTool: ci.sarif");
       String run = deliver(commit(1, "fine"));
       Eventually.get("the scanner is asked", () -> scanner.received("/sarif"), it -> !it.isEmpty());
       merge();
@@ -179,7 +179,7 @@ class OfficerAuthorityJourney extends ComplianceReviewFixture {
 
   @Test
   void aFailureOfTheModelOrTheScannerCountsAsUnreadContent() throws Exception {
-    deployTeam("policies: []", "sarifTool: ci.missing");
+    deployTeam("people: {}", "sarifTool: ci.missing");
     try (var model = RecordingService.open()) {
       useModel(
           model,
@@ -211,14 +211,14 @@ class OfficerAuthorityJourney extends ComplianceReviewFixture {
   }
 
   @Test
-  void aChangedTeamFileTakesEffectAndAMisspeltOneFailsTheReview() throws Exception {
+  void aChangedTeamFileTakesEffectAndAMisspeltOneIsRefused() throws Exception {
     deployTeam("data_class: restricted", "jira_project: OPS, slack_channel: C0GENERAL");
     settle(deliver(commit(1, RISKY)), "approve");
     assertThat(effects("slack.message")).singleElement().asString().contains("C0GENERAL", "OPS-");
 
     deployTeam(
-        "policies: []",
-        "policies: [{id: bank, description: No IBANs, severity: high, rules: [{id: iban, severity: high, message: handles an IBAN, pattern: iban}]}]");
+        "people: {}",
+        "rules: [{id: iban, severity: high, message: handles an IBAN, pattern: iban}]");
     assertThat(settle(deliver(commit(1, "iban")), "approve")).contains("handles an IBAN");
     assertThat(effects("jira.issue")).hasSize(1);
     Object[] check = {
@@ -226,14 +226,9 @@ class OfficerAuthorityJourney extends ComplianceReviewFixture {
     };
     cli().run(check).expect(0);
 
-    deployTeam("default: medium", "default: medium, restriced: low");
-    assertThat(cli().run(check).expect(1)).contains("restriced").doesNotContain("is listed");
-
-    deployTeam("data_class: restricted", "dataclass: restricted");
-    assertThat(cli().run(check).expect(1)).contains("dataclass");
-    JsonNode push = commit(1, "fine");
-    assertThat(admin.ended(deliver(push)).path("error").toString()).contains("dataclass");
-    assertThat(sandbox.states(push)).endsWith("error");
+    String misspelt = read("team.yaml").replace("data_class: restricted", "dataclass: restricted");
+    var reply = admin.send("POST", "/v1/workflows", misspelt, "Content-Type", "application/yaml");
+    assertThat(reply.expect(422).response().body()).contains("dataclass");
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.connection.TenantConnectionSource;
+import io.signalbox.protocol.definition.SettingsType;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
@@ -176,7 +177,8 @@ public final class RuntimeModule {
       Optional<AdminCredential> administrator,
       Predicate<String> isHomedElsewhere,
       Duration accessTimeout,
-      ExtensionEraser extensions) {
+      ExtensionEraser extensions,
+      List<SettingsType> settingsTypes) {
     InstantSource clock = NodeClock.SOURCE;
     ContentKeyStore keys = ContentKeyStore.of(Adapter.toClassic(system));
     database.poller().start(system, database.pool());
@@ -187,7 +189,8 @@ public final class RuntimeModule {
         new NodeCatalog(
             database,
             builtins,
-            new DefinitionReader(settings.definitions(), settings.schemas().load(), permissions),
+            new DefinitionReader(
+                settings.definitions(), settings.schemas().load(), permissions, settingsTypes),
             DryRunExecutor.withBounds(settings.limits()),
             keys,
             secrets,

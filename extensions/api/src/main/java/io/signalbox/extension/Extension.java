@@ -9,6 +9,7 @@ import io.signalbox.http.rest.ApiParts;
 import io.signalbox.http.rest.apply.KindDescription;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.connection.ConnectionDirectory;
+import io.signalbox.protocol.definition.SettingsType;
 import io.signalbox.protocol.memory.MemoryServices;
 import io.signalbox.runtime.erasure.ErasureHook;
 import io.signalbox.runtime.storage.Database;
@@ -54,6 +55,11 @@ public interface Extension {
    */
   default List<ResourceKind<?>> resourceKinds(
       ExtensionContext node, ConnectionDirectory connections) {
+    return List.of();
+  }
+
+  /** Returns the settings that users may deploy as plain data, for workflows to read. */
+  default List<SettingsType> settingsTypes() {
     return List.of();
   }
 

@@ -9,6 +9,7 @@ import io.signalbox.http.rest.ResourceKindRegistry;
 import io.signalbox.http.rest.apply.KindDescription;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.connection.ConnectionDirectory;
+import io.signalbox.protocol.definition.SettingsType;
 import io.signalbox.protocol.memory.MemoryServices;
 import io.signalbox.runtime.erasure.ErasureHook;
 import io.signalbox.runtime.storage.Database;
@@ -71,6 +72,11 @@ public record ExtensionRegistry(List<Extension> all) {
   /** Creates the guardrail detectors of all extensions. */
   public List<DetectorDescriptor> detectors(Config config, DetectorDescriptor.Context calls) {
     return all.stream().flatMap(it -> it.detectors(config, calls).stream()).toList();
+  }
+
+  /** Returns the types of settings of all extensions. */
+  public List<SettingsType> settingsTypes() {
+    return all.stream().flatMap(it -> it.settingsTypes().stream()).toList();
   }
 
   /** Returns the given kinds and those of all extensions. */

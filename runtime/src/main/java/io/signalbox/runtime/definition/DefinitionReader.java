@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.definition.EventConsumption;
+import io.signalbox.protocol.definition.SettingsType;
 import io.signalbox.protocol.definition.StepList;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowExtension;
@@ -34,6 +35,7 @@ public final class DefinitionReader {
   private final DefinitionLimits limits;
   private final SchemaResources resources;
   private final DefinitionPermissions permissions;
+  private final SettingsReader settings;
 
   /**
    * Loads the DSL schema when the first definition is read, because loading takes a second or more.
@@ -49,6 +51,16 @@ public final class DefinitionReader {
   /** Creates a reader with the operator's limits, schemas and permissions. */
   public DefinitionReader(
       DefinitionLimits limits, SchemaResources resources, DefinitionPermissions permissions) {
+    this(limits, resources, permissions, List.of());
+  }
+
+  /** Creates a reader that also reads the settings of extensions. */
+  public DefinitionReader(
+      DefinitionLimits limits,
+      SchemaResources resources,
+      DefinitionPermissions permissions,
+      List<SettingsType> settingsTypes) {
+    this.settings = new SettingsReader(List.copyOf(settingsTypes));
     this.limits = limits;
     this.resources = resources;
     this.permissions = permissions;
@@ -60,7 +72,12 @@ public final class DefinitionReader {
       JsonNode source = DefinitionSourceParser.parse(text, limits.bytes(), limits.nodes());
       JsonNode inlined =
           DefinitionSourceParser.requireExpandedSize(resources.inlineInto(source), limits.bytes());
-      return read(inlined, limits, Optional.of(DslSchemaHolder.CHECK), permissions);
+      List<ValidationError> errors = settings.findErrors(inlined);
+      if (!errors.isEmpty()) {
+        return new DefinitionReadResult.Invalid(errors);
+      }
+      JsonNode workflow = SettingsReader.toWorkflow(inlined);
+      return read(workflow, limits, Optional.of(DslSchemaHolder.CHECK), permissions);
     } catch (UnreadableSourceException e) {
       return new DefinitionReadResult.Invalid(
           List.of(new ValidationError(e.pointer(), e.reason())));
