@@ -101,6 +101,9 @@ public final class DemoCommand implements Callable<Integer> {
       description = "Let this model read the masked change, such as ollama/qwen3.")
   private Optional<String> model = Optional.empty();
 
+  @Option(names = "--exit-code", description = "Exit with 1 if an officer must decide your change.")
+  private boolean exitCode;
+
   @Option(names = "--journal", description = "Also print the run's journal.")
   private boolean journal;
 
@@ -113,7 +116,9 @@ public final class DemoCommand implements Callable<Integer> {
     Optional<LocalChange> change = readChange();
     List<JsonNode> sarif = readSarif();
     Optional<String> team =
-        teamFile.isPresent() ? Optional.of(InputReader.readFile(teamFile.get())) : Optional.empty();
+        change.isPresent()
+            ? Optional.of(InputReader.readFile(teamFile.orElse(DemoScenario.example("team.yaml"))))
+            : Optional.empty();
     // The user's own code goes to a model only on request.
     if (model.isEmpty()
         && change.isEmpty()
@@ -145,7 +150,9 @@ public final class DemoCommand implements Callable<Integer> {
         if (change.isPresent()) {
           ObjectNode review =
               scenario.reviewChange(admin, change.get(), sarif, decisionOptions.decision());
-          return printResult(console, review, cleanup);
+          addOmissions(review, change.get());
+          int status = printResult(console, review, cleanup);
+          return exitCode && review.path("needsOfficer").asBoolean() ? 1 : status;
         }
         String keyFile = workspace.dataDirectory().resolve("admin.key").toString();
         console.out().println("Console: ", server.url(), ", with the key in ", keyFile);
@@ -158,6 +165,14 @@ public final class DemoCommand implements Callable<Integer> {
     }
   }
 
+  private void addOmissions(ObjectNode report, LocalChange change) {
+    String team = teamFile.map(it -> " --team " + LocalChange.quote(it)).orElse("");
+    var leftOut = report.withArrayProperty("leftOut");
+    change
+        .omissions()
+        .forEach(it -> leftOut.add(it.description() + ", run: " + it.command() + team));
+  }
+
   private Optional<LocalChange> readChange() throws CliException {
     require(repository.isEmpty() || diff.isEmpty(), "Pass either --repo or --diff.");
     require(range.isEmpty() || repository.isPresent(), "--range needs --repo PATH.");
@@ -165,8 +180,8 @@ public final class DemoCommand implements Callable<Integer> {
       return Optional.of(LocalChange.fromRepository(repository.get(), range.orElse("HEAD")));
     }
     require(
-        diff.isPresent() || (sarifFiles.isEmpty() && teamFile.isEmpty()),
-        "--sarif and --team need --repo or --diff.");
+        diff.isPresent() || (sarifFiles.isEmpty() && teamFile.isEmpty() && !exitCode),
+        "--sarif, --team and --exit-code need --repo or --diff.");
     return diff.isPresent() ? Optional.of(LocalChange.fromFile(diff.get())) : Optional.empty();
   }
 
@@ -277,11 +292,9 @@ public final class DemoCommand implements Callable<Integer> {
             label("high"), "secrets: ", it.asText(), ", stays in an earlier commit. Revoke it.");
       }
       report.path("gaps").forEach(it -> out.println(label("unknown"), it.asText()));
-      report.path("skipped").forEach(it -> out.println(label("skipped"), it.asText()));
       report.at("/reviewer/concerns").forEach(it -> out.println(label("model"), it.asText()));
       if (!report.path("pushed").isEmpty()
           || !report.path("gaps").isEmpty()
-          || !report.path("skipped").isEmpty()
           || !report.at("/reviewer/concerns").isEmpty()) {
         out.println();
       }
@@ -299,6 +312,10 @@ public final class DemoCommand implements Callable<Integer> {
                   report.path("truncated").asBoolean() ? "more than " : "",
                   report.path("findings").size() + report.path("pushed").size(),
                   DisplayFormat.count(report.path("files").asLong())));
+      if (!report.path("leftOut").isEmpty()) {
+        out.println(AnsiStyle.YELLOW.apply("This verdict leaves out:"));
+        report.path("leftOut").forEach(it -> out.println("  - ", it.asText()));
+      }
       if (report.has("decision")) {
         out.println("The simulated officer chose to ", report.path("decision").asText(), " it.");
       }
@@ -325,7 +342,7 @@ public final class DemoCommand implements Callable<Integer> {
       AnsiStyle style =
           switch (text) {
             case "high" -> AnsiStyle.RED;
-            case "low", "skipped" -> AnsiStyle.DIM;
+            case "low" -> AnsiStyle.DIM;
             default -> AnsiStyle.YELLOW;
           };
       return style.apply("%-8s".formatted(text));

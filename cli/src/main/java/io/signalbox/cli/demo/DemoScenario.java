@@ -208,7 +208,13 @@ record DemoScenario(DemoConsole console, DemoServer server, DemoSandbox sandbox)
     TerminalWriter.warnAll(
         client.put("/v1/agents/" + agent.path("name").asText(), agent).path("warnings"));
     if (team.isPresent()) {
-      client.post("/v1/workflows", "application/yaml", team.get());
+      JsonNode saved = client.post("/v1/workflows", "application/yaml", team.get());
+      String name = saved.path("namespace").asText() + "/" + saved.path("name").asText();
+      if (!name.equals("compliance/team")) {
+        throw CliException.local(
+            "The review reads compliance/team, but the team's file is " + name + ".",
+            "Correct the namespace and the name in its line `document`.");
+      }
     }
     client.post("/v1/workflows", "application/yaml", readText("review.yaml"));
   }
@@ -221,7 +227,7 @@ record DemoScenario(DemoConsole console, DemoServer server, DemoSandbox sandbox)
     return InputReader.readFile(example(name));
   }
 
-  private static Path example(String name) {
+  static Path example(String name) {
     return ConnectionOptions.home().resolve("examples/compliance").resolve(name);
   }
 

@@ -7,6 +7,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,12 +16,20 @@ import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 
 /**
- * The user's own change, as a diff in git's format. Only git's plumbing commands read a repository,
- * so nothing in it is written and none of its configured programs runs.
+ * The user's own change, as a diff in git's format. Nothing in a repository is written, and none of
+ * its configured programs runs.
  *
  * @param history the patches of the single commits, if there are several
+ * @param omissions the work beside the change that its author may believe to be reviewed
  */
-record LocalChange(String title, String diff, Optional<String> history) {
+record LocalChange(String title, String diff, Optional<String> history, List<Omission> omissions) {
+  /** A sentence that counts some work, and the command that reviews it. */
+  record Omission(String description, String command) {}
+
+  private static final int MAX_NAMES = 3;
+  private static final int MAX_SUGGESTED_COMMITS = 20;
+  private static final List<String> BASE_BRANCHES =
+      List.of("HEAD", "main", "master", "trunk", "develop");
   private static final int MAX_BYTES = 32 << 20;
   private static final String DIFF_HINT =
       "Write it with `git diff --no-color` or `diff -ruN`, or use --repo.";
@@ -62,7 +71,105 @@ record LocalChange(String title, String diff, Optional<String> history) {
       String message = "\"%s\" has no changes in %s.".formatted(range, path);
       throw CliException.local(message, "In --range A..B, A is the base and B has the changes.");
     }
-    return new LocalChange(title, diff, history);
+    List<Omission> omissions = new ArrayList<>();
+    if (head.equals(git.run("rev-list", "-1", "--ignore-missing", "HEAD", "--").strip())) {
+      if (ends.length == 1) {
+        findEarlierCommits(git, path).ifPresent(omissions::add);
+      }
+      findUncommittedWork(finder).ifPresent(omissions::add);
+    }
+    return new LocalChange(title, diff, history, List.copyOf(omissions));
+  }
+
+  /** Counts the commits before the last one that the usual base branches do not have. */
+  private static Optional<Omission> findEarlierCommits(Git git, Path path) throws CliException {
+    var listing = new ArrayList<>(List.of("for-each-ref", "--format=%(refname)"));
+    BASE_BRANCHES.forEach(
+        it -> listing.addAll(List.of("refs/heads/" + it, "refs/remotes/*/" + it)));
+    long depth = git.count("--first-parent", "HEAD") - 1;
+    long earlier = depth;
+    String range =
+        depth == 1 ? "HEAD~1" : "HEAD~" + Math.min(depth, MAX_SUGGESTED_COMMITS) + "..HEAD";
+    boolean hasBase = false;
+    for (String base : git.run(listing.toArray(String[]::new)).lines().toList()) {
+      long count = git.count("--first-parent", base + "..HEAD") - 1;
+      // A local branch that has the last commit is not the base of any work.
+      if (count < earlier && (count >= 0 || base.startsWith("refs/remotes/"))) {
+        earlier = count;
+        range = base.replaceFirst("refs/\\w+/", "") + "..HEAD";
+        hasBase = true;
+      }
+    }
+    if (earlier <= 0) {
+      return Optional.empty();
+    }
+    String description =
+        "%s of this branch %s not reviewed. To review %s"
+            .formatted(
+                count(earlier, "earlier commit"),
+                earlier == 1 ? "was" : "were",
+                earlier == 1 ? "it" : hasBase ? "them" : "the latest ones");
+    String command = "./signalbox demo --repo %s --range %s".formatted(quote(path), quote(range));
+    return Optional.of(new Omission(description, command));
+  }
+
+  private static Optional<Omission> findUncommittedWork(Git git) throws CliException {
+    if (!git.run("rev-parse", "--is-inside-work-tree").strip().equals("true")) {
+      return Optional.empty();
+    }
+    // Git would pass each file whose time has changed through the configured filters.
+    List<String> command = new ArrayList<>(List.of("--no-optional-locks"));
+    for (String key : git.run("config", "--name-only", "--list").lines().toList()) {
+      if (key.startsWith("filter.")) {
+        // The older option cannot name a key with this sign, and the newer one needs git 2.31.
+        command.addAll(
+            key.contains("=")
+                ? List.of("--config-env=" + key + "=" + Git.EMPTY_VARIABLE)
+                : List.of("-c", key + "="));
+      }
+    }
+    command.addAll(
+        List.of(
+            "status",
+            "--porcelain",
+            "-z",
+            "-unormal",
+            "--no-renames",
+            "--ignore-submodules=dirty"));
+    List<String> entries =
+        Pattern.compile("\0")
+            .splitAsStream(git.run(command.toArray(String[]::new)))
+            .filter(it -> !it.isEmpty())
+            .toList();
+    if (entries.isEmpty()) {
+      return Optional.empty();
+    }
+    var names = entries.stream().limit(MAX_NAMES).map(it -> it.substring("XY ".length())).toList();
+    String description =
+        "Uncommitted work in %s was not reviewed: %s%s. To review it"
+            .formatted(
+                count(entries.size(), "path"),
+                String.join(", ", names),
+                entries.size() > MAX_NAMES ? " and " + (entries.size() - MAX_NAMES) + " more" : "");
+    String program = "git -C " + quote(git.folder());
+    // A diff shows a new file only once git knows of it.
+    boolean hasUntracked = entries.stream().anyMatch(it -> it.startsWith("??"));
+    return Optional.of(
+        new Omission(
+            description,
+            (hasUntracked ? program + " add --intent-to-add :/ && " : "")
+                + program
+                + " diff-index -p -M HEAD -- | ./signalbox demo --diff -"));
+  }
+
+  private static String count(long number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
+  }
+
+  /** Returns the value as one word of a shell command. */
+  static String quote(Object value) {
+    String text = value.toString();
+    return text.matches("[\\w./][\\w./~-]*") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
   /** Reads a diff, and refuses one that the review could misread. */
@@ -94,11 +201,17 @@ record LocalChange(String title, String diff, Optional<String> history) {
     if (text.lines().noneMatch(it -> it.startsWith("diff --git "))) {
       text = PLAIN_HEADER.matcher(text).replaceAll("diff --git a/$1$2$3 b/$1$2$3\n$0");
     }
-    return new LocalChange(name, text, Optional.empty());
+    return new LocalChange(name, text, Optional.empty(), List.of());
   }
 
   /** Runs git in a folder, and reports its failure with this summary and hint. */
   private record Git(Path folder, String summary, String hint) {
+    static final String EMPTY_VARIABLE = "SIGNALBOX_EMPTY";
+
+    long count(String option, String range) throws CliException {
+      return Long.parseLong(run("rev-list", "--count", option, range, "--").strip());
+    }
+
     String resolve(String name) throws CliException {
       String commit = name.isEmpty() ? "HEAD" : name;
 
@@ -147,6 +260,7 @@ record LocalChange(String title, String diff, Optional<String> history) {
       variables.removeIf(it -> it.startsWith("GIT_") && !it.startsWith("GIT_CONFIG"));
       // A partial clone would otherwise download and store missing objects.
       builder.environment().putAll(Map.of("GIT_NO_LAZY_FETCH", "1", "GIT_ALLOW_PROTOCOL", ""));
+      builder.environment().put(EMPTY_VARIABLE, "");
       try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
         Process process = builder.start();
         var errors =

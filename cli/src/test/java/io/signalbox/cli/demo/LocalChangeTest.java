@@ -32,6 +32,46 @@ class LocalChangeTest {
   }
 
   @Test
+  void theEarlierCommitsOfABranchAreCounted(@TempDir Path repo) throws Exception {
+    git(repo, "init", "--initial-branch=main");
+    commit(repo, "one");
+    assertThat(omissions(repo, "HEAD")).isEmpty();
+    commit(repo, "two");
+    assertThat(omissions(repo, "HEAD")).contains("1 earlier commit ").endsWith("--range HEAD~1");
+    git(repo, "update-ref", "refs/remotes/origin/main", "HEAD");
+    assertThat(omissions(repo, "HEAD")).isEmpty();
+    git(repo, "checkout", "-b", "feature");
+    commit(repo, "three");
+    assertThat(omissions(repo, "HEAD")).isEmpty();
+    commit(repo, "four");
+    commit(repo, "five");
+    assertThat(omissions(repo, "HEAD")).contains("2 earlier commits").endsWith(" main..HEAD");
+    assertThat(omissions(repo, "main..HEAD")).isEmpty();
+  }
+
+  @Test
+  void uncommittedWorkIsCountedWithoutRunningAFilter(@TempDir Path repo) throws Exception {
+    git(repo, "init");
+    commit(repo, "one");
+    Files.writeString(repo.resolve("staged"), "a");
+    git(repo, "add", "staged");
+    assertThat(omissions(repo, "HEAD")).contains("1 path ", "staged").doesNotContain(" add ");
+    Files.writeString(repo.resolve(".gitattributes"), "x filter=f");
+    git(repo, "config", "filter.f.clean", "touch ran");
+    git(repo, "config", "filter.f.required", "true");
+    Files.writeString(repo.resolve("x"), "two\n");
+    byte[] index = Files.readAllBytes(repo.resolve(".git/index"));
+    assertThat(omissions(repo, "HEAD")).contains("3 paths", "--intent-to-add", "--diff -");
+    assertThat(repo.resolve("ran")).doesNotExist();
+    assertThat(repo.resolve(".git/index")).hasBinaryContent(index);
+  }
+
+  private static String omissions(Path repo, String range) throws Exception {
+    var omissions = LocalChange.fromRepository(repo, range).omissions().stream();
+    return String.join("\n", omissions.map(it -> it.description() + " " + it.command()).toList());
+  }
+
+  @Test
   void aBadPathOrRangeIsNamed(@TempDir Path repo) throws Exception {
     assertThatThrownBy(() -> LocalChange.fromRepository(repo.resolve("no"), "HEAD"))
         .hasMessageContaining("is not a folder");
