@@ -45,6 +45,10 @@ export function Suspect({ problem: { suspect, diff } }: { problem: ProblemDetail
             <Diff before={toText(from)} after={toText(to)} />
           </div>
         ))
+      ) : suspect.kind === 'release' ? (
+        <p>
+          Until the upgrade is finalized, <code>signalbox server status</code> lists the definitions that it affects.
+        </p>
       ) : (
         <p>The content of this change is not available to you.</p>
       )}

@@ -43,6 +43,7 @@ export function badgeOf(problem: Problem): { state: State; word: string } {
 }
 
 export function describeChange({ kind, name, version, previousVersion }: Change): string {
+  if (kind === 'release') return `The gateway changed from release ${previousVersion} to ${version}`
   const resource = `The ${kind.replaceAll('-', ' ')} “${name}”`
   if (version === undefined) return `${resource} was deleted`
   return previousVersion === undefined

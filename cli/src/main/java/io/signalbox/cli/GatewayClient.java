@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.support.net.NetworkFailure;
 import io.signalbox.protocol.support.net.OutboundClient;
 import io.signalbox.protocol.support.net.OutboundProxy;
+import io.signalbox.protocol.support.net.ProxyServer;
 import io.signalbox.protocol.support.net.RequestNotSentException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -143,8 +144,7 @@ public final class GatewayClient implements AutoCloseable {
       }
       try (Stream<String> lines = response.body()) {
         String text = String.join("\n", lines.toList());
-        throw CliException.fromResponse(
-            response.statusCode(), CliJson.parseLenient(text), "GET " + path);
+        throw failure(response.statusCode(), text, "GET " + path);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -208,10 +208,35 @@ public final class GatewayClient implements AutoCloseable {
   private String exchange(HttpRequest.Builder request, String requestLine) throws CliException {
     var response = exchange(request.timeout(TIMEOUT).build(), BodyHandlers.ofString());
     if (response.statusCode() >= 400) {
-      throw CliException.fromResponse(
-          response.statusCode(), CliJson.parseLenient(response.body()), requestLine);
+      throw failure(response.statusCode(), response.body(), requestLine);
     }
     return response.body();
+  }
+
+  /** Without a tunnel, the proxy can answer in the server's place, but has no problem document. */
+  private CliException failure(int status, String text, String requestLine) {
+    JsonNode body = CliJson.parseLenient(text);
+    Optional<ProxyServer> proxy = proxy().filter(_ -> "http".equalsIgnoreCase(baseUri.getScheme()));
+    if (proxy.isEmpty() || body.has("title") || body.has("error")) {
+      return CliException.fromResponse(status, body, requestLine);
+    }
+    String summary = "The proxy %s answered HTTP %d for %s".formatted(proxy.get(), status, url());
+    if (status < 500) {
+      // A command must not take the proxy's 404 or 409 for a fact about a resource.
+      return CliException.local(summary + " (" + requestLine + ").", proxyHint());
+    }
+    String doubt = requestLine.startsWith("GET ") ? "" : " The request may have taken effect.";
+    return CliException.fromResponse(status, CliJson.object().put("title", summary), requestLine)
+        .withHint(proxyHint() + doubt);
+  }
+
+  /** Returns the proxy through which requests reach the server. */
+  Optional<ProxyServer> proxy() {
+    return OutboundProxy.serverFor(baseUri);
+  }
+
+  String proxyHint() {
+    return "To reach the server directly, add %s to NO_PROXY.".formatted(baseUri.getHost());
   }
 
   private <T> HttpResponse<T> exchange(HttpRequest request, HttpResponse.BodyHandler<T> handler)
@@ -234,8 +259,13 @@ public final class GatewayClient implements AutoCloseable {
 
   /** Advises starting a server only if nothing listens at its address. */
   CliException unreachable(Exception cause) {
-    var failure = new NetworkFailure(cause, OutboundProxy.serverFor(baseUri));
-    boolean isStopped = failure.proxy().isEmpty() && failure.isRefused();
+    Optional<ProxyServer> proxy = proxy();
+    if (proxy.isPresent()) {
+      return CliException.local(
+          "The request for %s did not get through the proxy %s.".formatted(url(), proxy.get()),
+          "%s Cause: %s".formatted(proxyHint(), cause.getMessage()));
+    }
+    boolean isStopped = new NetworkFailure(cause, proxy).isRefused();
     return CliException.local(
         "No server is reachable at " + baseUri + ".",
         isStopped

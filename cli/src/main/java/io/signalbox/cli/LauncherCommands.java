@@ -70,6 +70,11 @@ final class LauncherCommands {
     return command("verify", summary, file, key, DATABASE, DATA, CONFIG, JSON);
   }
 
+  static CommandSpec checkUpgrade() {
+    String summary = "List what needs attention before an upgrade, without changing the database.";
+    return command("check", summary, DATA, DATABASE, CONFIG, JSON);
+  }
+
   private static CommandSpec node(String name, String summary, int port) {
     CommandSpec node = command(name, summary, DATA, DATABASE, CONFIG);
     add(node, "--port=N The HTTP port (default " + port + "). 0 picks a free port.");

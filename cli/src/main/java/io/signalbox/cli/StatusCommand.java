@@ -36,6 +36,9 @@ final class StatusCommand extends ServerCommand {
       Optional.of(client.getOrEmpty(UpgradeCommand.PATH))
           .filter(it -> it.has("finalized"))
           .ifPresent(it -> status.set("upgrade", it));
+      if (!status.at("/upgrade/finalized").asBoolean(true)) {
+        UpgradeCommand.addCheck(client, status.path("upgrade"));
+      }
       status.set("caller", client.getOrEmpty("/v1/me"));
       Optional<JsonNode> unsafe = client.getOrEmpty("/v1/unsafe-states").optional("items");
       unsafe.ifPresent(it -> status.set("unsafeStates", it));
@@ -76,14 +79,24 @@ final class StatusCommand extends ServerCommand {
       if (status.has("warning")) {
         TerminalWriter.warn(status.path("warning").asText());
       }
-      status.path("unsafeStates").forEach(this::printUnsafeState);
+      for (JsonNode unsafe : status.path("unsafeStates")) {
+        out.println("");
+        printFinding("Unsafe: ", unsafe, out);
+      }
       if (!status.at("/upgrade/finalized").asBoolean(true)) {
+        UpgradeCommand.printCheck(status.at("/upgrade/check"), out);
         out.println(UpgradeCommand.describe(status.path("upgrade")));
       }
       JsonNode caller = status.path("caller");
       if (caller.has("notice")) {
         out.println(caller.path("principal").asText() + ": " + caller.path("notice").asText());
       }
+    }
+    if (!ready && client.proxy().isPresent()) {
+      throw CliException.local(
+          "The server is not ready, or the proxy %s does not pass requests on to it."
+              .formatted(client.proxy().get()),
+          client.proxyHint());
     }
     if (!ready) {
       throw runningPids.isEmpty()
@@ -96,9 +109,9 @@ final class StatusCommand extends ServerCommand {
     return 0;
   }
 
-  private void printUnsafeState(JsonNode state) {
-    out.println("");
-    out.println(new StyledText("Unsafe: ", AnsiStyle.YELLOW), state.path("detail").asText());
+  /** Prints an unsafe state, or an item of the upgrade check. */
+  static void printFinding(String label, JsonNode state, TerminalWriter out) {
+    out.println(new StyledText(label, AnsiStyle.YELLOW), state.path("detail").asText());
     state.path("subjects").forEach(it -> out.println("  - ", it.asText()));
     if (state.path("omitted").asInt() > 0) {
       out.println("  - and ", state.path("omitted").asText(), " more");

@@ -1,6 +1,7 @@
 package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -9,7 +10,8 @@ import picocli.CommandLine.Option;
 @CommandLine.Command(
     name = "upgrade",
     description = "Show whether an upgrade is finalized, or finalize it.",
-    subcommands = UpgradeCommand.FinalizeCommand.class)
+    subcommands = UpgradeCommand.FinalizeCommand.class,
+    modelTransformer = UpgradeCommand.CheckHelp.class)
 final class UpgradeCommand extends ServerCommand {
   static final String PATH = "/v1/cluster/upgrade";
 
@@ -31,6 +33,44 @@ final class UpgradeCommand extends ServerCommand {
         .formatted(level, nextStep, upgrade.path("newestLevel").asInt());
   }
 
+  /** Adds the upgrade check to the status. It is empty if the server cannot give it. */
+  static void addCheck(GatewayClient client, JsonNode upgrade) {
+    if (upgrade instanceof ObjectNode status) {
+      client
+          .getOrEmpty(PATH + "?check=true")
+          .optional("check")
+          .ifPresent(it -> status.set("check", it));
+    }
+  }
+
+  /** Prints the list in the same form as {@code server upgrade check}. */
+  static void printCheck(JsonNode check, TerminalWriter out) {
+    out.println("");
+    if (check.isMissingNode()) {
+      out.println("The server has not checked the upgrade. Run `signalbox server upgrade check`.");
+      return;
+    }
+    if (check.path("items").isEmpty()) {
+      out.println("No definition, key or setting is known to need attention.");
+      out.println("");
+    }
+    for (JsonNode item : check.path("items")) {
+      StatusCommand.printFinding("Attention: ", item, out);
+      out.println("");
+    }
+    out.println("The upgrade check cannot see:");
+    check.path("unseen").forEach(it -> out.println("  - ", it.asText()));
+    out.println("");
+  }
+
+  /** Describes {@code check}, which the launcher runs without a server. */
+  static final class CheckHelp implements CommandLine.IModelTransformer {
+    @Override
+    public CommandLine.Model.CommandSpec transform(CommandLine.Model.CommandSpec upgrade) {
+      return upgrade.addSubcommand("check", LauncherCommands.checkUpgrade());
+    }
+  }
+
   @CommandLine.Command(
       name = "finalize",
       description = "Raise the format level. The previous release then no longer starts.")
@@ -44,10 +84,15 @@ final class UpgradeCommand extends ServerCommand {
       if (before.path("finalized").asBoolean()) {
         return showLine(before, describe(before));
       }
+      addCheck(client, before);
+      if (!isJsonOutput()) {
+        printCheck(before.path("check"), out);
+      }
       if (!yes) {
         confirm(before);
       }
       JsonNode after = client.post(PATH + "/finalize", CliJson.object());
+      before.optional("check").ifPresent(it -> ((ObjectNode) after).set("check", it));
       String template = "The upgrade is finalized. The cluster is at format level {level:number}.";
       return showLine(after, JsonText.fill(after, template));
     }

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.signalbox.protocol.support.net.ProxyServer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +47,27 @@ class GatewayAddressTest {
     assertThatThrownBy(
             () -> ConnectionOptions.network(URI.create("https://a.test"), unusable, _ -> {}))
         .hasMessageStartingWith("SIGNALBOX_OUTBOUND_CA_FILE");
+  }
+
+  @Test
+  void aProxysRefusalIsNotBlamedOnTheServer() throws Exception {
+    ProxySelector original = ProxySelector.getDefault();
+    try (CliHarness proxy = new CliHarness()) {
+      proxy.at("/", 403, "<html>Denied</html>");
+      proxy.at("/v1/approvals", 403, "{\"title\": \"Forbidden\"}");
+      assertThat(proxy.run("runs").err()).contains("The server returned HTTP 403");
+
+      int port = URI.create(proxy.url()).getPort();
+      ProxySelector.setDefault(
+          ProxySelector.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
+      assertThat(proxy.run("runs").err())
+          .contains("The proxy", "answered HTTP 403", "add 127.0.0.1 to NO_PROXY")
+          .doesNotContain("API key");
+      assertThat(proxy.run("status").err()).contains("NO_PROXY").doesNotContain("server start");
+      assertThat(proxy.run("approvals").err()).contains("Forbidden").doesNotContain("proxy");
+    } finally {
+      ProxySelector.setDefault(original);
+    }
   }
 
   @Test

@@ -292,7 +292,9 @@ public final class GatewayNode implements AutoCloseable {
         throw failure;
       }
       store.checkMasterKeys(system.settings().config());
-      FormatLevelStore levels = FormatLevelStore.start(system, store.database());
+      FormatLevelStore levels =
+          FormatLevelStore.start(
+              system, store.database(), () -> store.checkUpgrade(system.settings().config()));
       joiner.findCluster();
       store.followFailovers(system);
       assembly.startModules(levels);

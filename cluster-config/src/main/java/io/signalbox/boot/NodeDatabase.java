@@ -21,6 +21,8 @@ import io.signalbox.boot.database.WriteProbe;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
 import io.signalbox.boot.postgres.RetryPause;
 import io.signalbox.boot.postgres.RunningPostgres;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.cluster.UpgradeReport;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.outage.OutageDetector;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
@@ -131,6 +133,16 @@ final class NodeDatabase implements AutoCloseable {
   void checkMasterKeys(Config config) throws IOException, SQLException {
     try (Connection connection = DatabaseSessions.openPatient(address)) {
       MasterKeyCheck.run(connection, config);
+    }
+  }
+
+  /** Runs the upgrade check on a connection of its own, because it can take long. */
+  UpgradeReport checkUpgrade(Config config) {
+    try (Connection connection = DatabaseSessions.openPatient(address)) {
+      return UpgradeInspector.inspect(connection, config);
+    } catch (IOException | SQLException e) {
+      log.warn("The upgrade check failed.", e);
+      throw RefusalException.busy("The upgrade check cannot read the database. Try again.");
     }
   }
 

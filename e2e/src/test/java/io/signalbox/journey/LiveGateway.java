@@ -149,7 +149,6 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
         # Every tick reads the timers of all earlier gateways in this JVM, so they must be small.
         kamon.metric.factory.default-settings.timer.significant-value-digits = 1
         pekko.io.tcp.register-timeout = %1$s
-        pekko.stream.materializer.subscription-timeout.timeout = %1$s
         """
             .formatted(ASK_TIMEOUT);
     Path file = Files.writeString(data.resolve("settings.conf"), defaults + settings);

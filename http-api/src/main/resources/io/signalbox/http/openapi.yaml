@@ -343,6 +343,7 @@ paths:
       summary: Get the format level
       description: Says whether an upgrade is finalized. Only gateway operators can read it.
       tags: [operations]
+      parameters: [{name: check, in: query, description: "Adds the definitions, keys and settings that need attention.", schema: {type: boolean}}]
       responses:
         "200": {description: The progress of the upgrade., content: {application/json: {schema: {$ref: "#/components/schemas/Upgrade"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -5858,6 +5859,22 @@ components:
         newestLevel: {type: integer, description: The newest level of this node's release.}
         finalized: {type: boolean}
         olderNodes: {type: array, items: {type: string}, description: The nodes that cannot read the newest level or are still starting.}
+        check:
+          type: object
+          description: The result of the upgrade check, if the request asked for it.
+          required: [items, unseen]
+          properties:
+            items:
+              type: array
+              items:
+                type: object
+                required: [code, detail, remedy, subjects]
+                properties:
+                  code: {type: string, description: A stable name of the change.}
+                  detail: {type: string}
+                  remedy: {type: string}
+                  subjects: {type: array, items: {type: string}, description: "The affected definitions, keys or settings."}
+            unseen: {type: array, items: {type: string}, description: The changes that the check cannot detect.}
     WorkflowRef:
       type: object
       required: [namespace, name, version]

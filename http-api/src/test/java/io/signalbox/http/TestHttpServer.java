@@ -14,6 +14,7 @@ import io.signalbox.protocol.audit.GateCommand;
 import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.cluster.ClusterUpgrade;
 import io.signalbox.protocol.cluster.FormatLevel;
+import io.signalbox.protocol.cluster.UpgradeReport;
 import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.ClientPolicy;
@@ -138,6 +139,11 @@ final class TestHttpServer {
     @Override
     public Status status() {
       return new Status(FormatLevel.NEWEST, FormatLevel.NEWEST, true, List.of());
+    }
+
+    @Override
+    public UpgradeReport check() {
+      return new UpgradeReport(List.of(), List.of());
     }
 
     @Override

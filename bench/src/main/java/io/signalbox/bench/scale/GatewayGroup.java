@@ -29,7 +29,6 @@ final class GatewayGroup implements AutoCloseable {
           "-Xmn320m",
           "-Dsignalbox.cluster.acceptable-pause=15s",
           // Pekko resets a connection that a cold node does not set up within five seconds.
-          "-Dpekko.stream.materializer.subscription-timeout.timeout=60s",
           "-Dpekko.io.tcp.register-timeout=60s");
 
   private final BenchPostgres postgres;

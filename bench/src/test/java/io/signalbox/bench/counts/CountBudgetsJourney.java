@@ -75,7 +75,6 @@ class CountBudgetsJourney {
       signalbox.http.ask-timeout = 30s
       signalbox.database.connection-timeout = 30s
       pekko.io.tcp.register-timeout = 30s
-      pekko.stream.materializer.subscription-timeout.timeout = 30s
       pekko.http.server.idle-timeout = 5m
       """;
 

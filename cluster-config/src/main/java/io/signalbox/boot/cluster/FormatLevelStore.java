@@ -4,6 +4,8 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.cluster.ClusterUpgrade;
 import io.signalbox.protocol.cluster.FormatLevel;
+import io.signalbox.protocol.cluster.UpgradeReport;
+import io.signalbox.protocol.support.platform.BuildInfo;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.PolledQuery;
 import io.signalbox.runtime.storage.Sql;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import kamon.Kamon;
 import kamon.metric.Gauge;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -38,6 +41,8 @@ public final class FormatLevelStore implements ClusterUpgrade {
           .withoutTags();
 
   private static final String SELECT = "select level from format_level";
+  private static final String LAST_RELEASE =
+      "select version from release_change order by at desc limit 1";
   private static final String RAISE = "update format_level set level = ? where level < ?";
   private static final String IF_UNUSED =
       " and not exists (select from cluster_node) and not exists (select from event_journal)"
@@ -57,8 +62,11 @@ public final class FormatLevelStore implements ClusterUpgrade {
   private final ActorSystem<?> system;
   private final Database database;
   private final FormatLevel level;
+  private final Supplier<UpgradeReport> check;
 
-  private FormatLevelStore(ActorSystem<?> system, Database database) {
+  private FormatLevelStore(
+      ActorSystem<?> system, Database database, Supplier<UpgradeReport> check) {
+    this.check = check;
     this.system = system;
     this.database = database;
     this.level = FormatLevel.of(system);
@@ -68,13 +76,14 @@ public final class FormatLevelStore implements ClusterUpgrade {
    * Loads the level and follows it until the node stops. A database that no node has used gets the
    * newest level, so this must precede the node's registration.
    */
-  public static FormatLevelStore start(ActorSystem<?> system, Database database)
-      throws SQLException {
-    FormatLevelStore store = new FormatLevelStore(system, database);
+  public static FormatLevelStore start(
+      ActorSystem<?> system, Database database, Supplier<UpgradeReport> check) throws SQLException {
+    FormatLevelStore store = new FormatLevelStore(system, database, check);
     var _ =
         database.callBlocking(
             it -> Sql.update(it, RAISE + IF_UNUSED, FormatLevel.NEWEST, FormatLevel.NEWEST));
     store.adopt(database.callBlocking(store::synchronize));
+    var _ = database.callBlocking(store::recordRelease);
     if (store.isPending()) {
       log.warn(
           "The upgrade is not finalized. Run `signalbox server upgrade finalize` once you no longer need to roll back.");
@@ -91,10 +100,28 @@ public final class FormatLevelStore implements ClusterUpgrade {
   }
 
   @Override
+  public UpgradeReport check() {
+    return check.get();
+  }
+
+  @Override
   public int finalizeUpgrade() {
     int before = database.callOrRefuse(this::raiseToNewest);
     adopt(FormatLevel.NEWEST);
     return before;
+  }
+
+  /** Notes the time of an upgrade or a rollback. Releases up to 0.6 left no such note. */
+  private int recordRelease(Connection connection) throws SQLException {
+    String release = BuildInfo.VERSION + BuildInfo.COMMIT.map(it -> " (" + it + ")").orElse("");
+    Sql.lock(connection, "release");
+    Optional<String> previous =
+        Sql.first(connection, LAST_RELEASE, row -> row.getString("version"))
+            .or(() -> Optional.of("0.6 or earlier").filter(_ -> isPending()));
+    String sql = "insert into release_change (version, previous_version) values (?, ?)";
+    return previous.equals(Optional.of(release))
+        ? 0
+        : Sql.update(connection, sql, release, previous);
   }
 
   private int raiseToNewest(Connection connection) throws SQLException {

@@ -40,6 +40,7 @@ public final class ConfigLoader {
   private static final String DATA = "signalbox.data";
   private static final Pattern LOCAL_DATABASE =
       Pattern.compile("^[^/]*$|(//|@)(localhost|127\\.[0-9.]+|\\[::1])?[:/]");
+  private static final String IMPLIED_HOST = "the default for a cluster secret";
   private static final int DEFAULT_CONNECTOR_PORT = 7443;
 
   private ConfigLoader() {}
@@ -230,7 +231,8 @@ public final class ConfigLoader {
     Config resolved = full.resolve();
     String host = resolved.getString("signalbox.cluster.host");
     Config named = full;
-    if (needsNetworkDefaults(resolved)) {
+    boolean isImplied = needsNetworkDefaults(resolved);
+    if (isImplied) {
       host = "auto";
       if (isDefault(resolved, "signalbox.cluster.port")) {
         named = named.withValue("signalbox.cluster.port", ConfigValueFactory.fromAnyRef(25_520));
@@ -238,11 +240,17 @@ public final class ConfigLoader {
     }
     if (host.equals("auto")) {
       host = LocalAddressResolver.find();
-      named = named.withValue("signalbox.cluster.host", ConfigValueFactory.fromAnyRef(host));
+      var value = ConfigValueFactory.fromAnyRef(host, isImplied ? IMPLIED_HOST : "auto");
+      named = named.withValue("signalbox.cluster.host", value);
     }
     return resolved.getString("signalbox.cluster.bind-host").isEmpty()
         ? named.withValue("signalbox.cluster.bind-host", ConfigValueFactory.fromAnyRef(host))
         : named;
+  }
+
+  /** Returns whether a loaded configuration listens on the network only because it has a secret. */
+  public static boolean hasNetworkDefaults(Config loaded) {
+    return loaded.getValue("signalbox.cluster.host").origin().description().equals(IMPLIED_HOST);
   }
 
   /** A node with only a cluster secret and a remote database has its peers on other machines. */

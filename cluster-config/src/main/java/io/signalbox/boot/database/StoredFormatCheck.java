@@ -19,12 +19,22 @@ public final class StoredFormatCheck {
 
   private StoredFormatCheck() {}
 
+  /** Returns whether the schema has this table with this column. */
+  public static boolean hasColumn(Connection connection, String table, String column)
+      throws SQLException {
+    return Sql.exists(connection, HAS_COLUMN, table, column);
+  }
+
+  /** Returns the format level, which is the oldest one for a schema that has none. */
+  public static int readLevel(Connection connection) throws SQLException {
+    return hasColumn(connection, "format_level", "level")
+        ? Sql.single(connection, "select level from format_level", it -> it.getInt("level"))
+        : FormatLevel.PREVIOUS;
+  }
+
   /** Fails if a later release has raised the format level beyond what this one reads. */
   public static void requireReadable(Connection connection) throws IOException, SQLException {
-    if (!Sql.exists(connection, HAS_COLUMN, "format_level", "level")) {
-      return;
-    }
-    int level = Sql.single(connection, "select level from format_level", it -> it.getInt("level"));
+    int level = readLevel(connection);
     if (level > FormatLevel.NEWEST) {
       throw new IOException(
           "This database has format level %d, which is too new for this release of Signalbox (level %d). Use the newer release, or restore a backup from before the upgrade."
@@ -34,8 +44,8 @@ public final class StoredFormatCheck {
 
   /** Fails if nodes run on a schema from before release 0.4, which a migration would lock out. */
   static void requireOldReleaseStopped(Connection connection) throws IOException, SQLException {
-    if (Sql.exists(connection, HAS_COLUMN, "cluster_node", "incarnation")
-        && !Sql.exists(connection, HAS_COLUMN, "cluster_node", "joined")) {
+    if (hasColumn(connection, "cluster_node", "incarnation")
+        && !hasColumn(connection, "cluster_node", "joined")) {
       requireNoOldNodes(Sql.query(connection, SELECT_RUNNING, it -> it.getString("address")));
     }
   }

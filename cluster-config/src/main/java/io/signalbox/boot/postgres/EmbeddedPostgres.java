@@ -51,6 +51,13 @@ public final class EmbeddedPostgres {
     }
   }
 
+  /** Returns whether the folder has a database. A folder that no node has used stays untouched. */
+  public static boolean exists(Path data) throws IOException {
+    // The database itself may be stored outside the folder.
+    return (Files.exists(data.resolve("pg")) || Files.exists(data.resolve("node-1.lock")))
+        && Files.exists(PostgresLayout.of(data, Map.of()).cluster().resolve("PG_VERSION"));
+  }
+
   /** Returns the data folder's database if another process is running it, after its start. */
   public static Optional<ConnectionInfo> find(Path data) throws IOException {
     PostgresLayout layout = PostgresLayout.of(data, Map.of());

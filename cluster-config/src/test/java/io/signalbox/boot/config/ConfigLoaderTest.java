@@ -2,6 +2,7 @@ package io.signalbox.boot.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThatCode;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -171,6 +172,18 @@ class ConfigLoaderTest {
     Map<String, String> whole = new HashMap<>(pod);
     whole.put("SIGNALBOX_CLUSTER_DISCOVERY_SECRET", "sixteen or more of them");
     assertThat(BootSettings.from(load(List.of(), whole)).cluster().hasContactPoint()).isTrue();
+  }
+
+  @Test
+  void loadedSettingsTellWhetherOnlyTheSecretOpensThePort() throws Exception {
+    assumeThatCode(ConfigLoader.LocalAddressResolver::find).doesNotThrowAnyException();
+    Map<String, String> variables = new HashMap<>();
+    variables.put("SIGNALBOX_CLUSTER_DISCOVERY_SECRET", "sixteen or more of them");
+    variables.put("SIGNALBOX_DATABASE_URL", "postgresql://me:pw@db.example/signalbox");
+    assertThat(ConfigLoader.hasNetworkDefaults(load(List.of(), variables))).isTrue();
+
+    variables.put("SIGNALBOX_CLUSTER_HOST", "auto");
+    assertThat(ConfigLoader.hasNetworkDefaults(load(List.of(), variables))).isFalse();
   }
 
   @Test

@@ -65,7 +65,6 @@ class GreetingExtensionJourney {
             signalbox.greetings.salutation = Welcome
             signalbox.http.ask-timeout = 20s
             pekko.io.tcp.register-timeout = 20s
-            pekko.stream.materializer.subscription-timeout.timeout = 20s
             """);
     var arguments =
         ServerArguments.parse(

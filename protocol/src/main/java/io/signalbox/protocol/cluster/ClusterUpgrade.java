@@ -17,6 +17,9 @@ public interface ClusterUpgrade {
 
   Status status();
 
+  /** Returns the definitions, keys and settings whose behaviour the upgrade changes. */
+  UpgradeReport check();
+
   /**
    * Raises the level to the newest, which cannot be undone. It is refused while an older node runs.
    *

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.CredentialRules;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.CredentialUse;
@@ -87,8 +88,12 @@ record CredentialUseTable(CatalogOperation operation, TenantRules rules) {
           ResourceId id = ResourceId.of(it.kind(), it.namespace(), it.name());
           String name = id.name() + (id.namespace().isPresent() ? "@" + it.version() : "");
           for (String credential : operation.hides(id) ? List.<String>of() : namesIn(it)) {
+            boolean isOfNode =
+                !rules.connections().secrets().containsKey(credential)
+                    || operation.node().isConfiguredSecret.test(credential);
             boolean unpermitted =
-                isUnchecked(it, author, credential) && !isPermitted(it, author, credential);
+                isUnchecked(it, author, credential, rules.credentials(), isOfNode)
+                    && !isPermitted(it, author, credential, rules.accessRules().roles());
             uses.add(new CredentialUse(it.kind(), name, credential, unpermitted));
           }
         },
@@ -98,7 +103,7 @@ record CredentialUseTable(CatalogOperation operation, TenantRules rules) {
     return uses;
   }
 
-  private static List<String> namesIn(CatalogResource definition) {
+  static List<String> namesIn(CatalogResource definition) {
     return definition.kind().equals(ResourceId.TOOL)
         ? CredentialRules.namesIn(definition.body().path("config"))
         : ReferenceExtractor.extract(definition.kind(), definition.body()).stream()
@@ -108,31 +113,41 @@ record CredentialUseTable(CatalogOperation operation, TenantRules rules) {
             .toList();
   }
 
-  /** Returns whether the definition can send the credential whatever its author may do today. */
-  private boolean isUnchecked(
-      CatalogResource definition, Optional<WorkflowAuthor> author, String name) {
+  /**
+   * Returns whether the definition can send the credential whatever its author may do today.
+   *
+   * @param isOfNode whether the name means anything else than a stored secret
+   */
+  static boolean isUnchecked(
+      CatalogResource definition,
+      Optional<WorkflowAuthor> author,
+      String name,
+      CredentialRules credentials,
+      boolean isOfNode) {
     boolean isWorkflow = definition.kind().equals(ResourceId.WORKFLOW);
     boolean isTool = definition.kind().equals(ResourceId.TOOL);
     // A server or service stands for its tools. A reservation stops a use, or shows that it is
     // wanted.
     if ((isTool && definition.body().path("kind").asText().matches("mcp|openapi"))
-        || ((isTool || isWorkflow) && rules.credentials().findReservation(name).isPresent())) {
+        || ((isTool || isWorkflow) && credentials.findReservation(name).isPresent())) {
       return false;
     }
     // Only a workflow is checked with each call. Release 0.5 checked only stored secrets.
     return author.filter(WorkflowAuthor::secretsChecked).isPresent()
         ? !isWorkflow
-        : !rules.connections().secrets().containsKey(name)
-            || operation.node().isConfiguredSecret.test(name)
+        : isOfNode
             || CredentialRules.configuredNamesIn(definition.body().path("config")).contains(name);
   }
 
-  private boolean isPermitted(
-      CatalogResource definition, Optional<WorkflowAuthor> author, String name) {
+  static boolean isPermitted(
+      CatalogResource definition,
+      Optional<WorkflowAuthor> author,
+      String name,
+      TenantRoles tenantRoles) {
     Optional<Caller> caller = author.map(WorkflowAuthor::caller);
     Set<String> roles = caller.flatMap(Caller::roles).orElse(Set.of());
     return caller
-        .flatMap(it -> it.rights(rules.accessRules().roles()))
+        .flatMap(it -> it.rights(tenantRoles))
         .filter(
             it ->
                 CredentialRules.mayUse(it, roles, name)

@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -15,7 +16,7 @@ import java.util.TreeMap;
 /**
  * Finds the changes that can explain some trouble, for a problem and for a single run alike. A
  * suspect is a resource on which the failed calls depended, and which changed between the last good
- * run and the first failure.
+ * run and the first failure. Every call also depends on the gateway's release.
  */
 public record SuspectFinder(Connection connection, String tenant) {
   /** A change takes this long to reach every node. */
@@ -23,6 +24,8 @@ public record SuspectFinder(Connection connection, String tenant) {
 
   /** The period that is searched if no good run is known. */
   private static final Duration WITHOUT_GOOD_RUN = Duration.ofDays(1);
+
+  private static final String RELEASE = "release";
 
   private static final List<String> RULES = List.of("policy", "guardrail", "budget", "freeze");
 
@@ -55,7 +58,13 @@ public record SuspectFinder(Connection connection, String tenant) {
       order by kind = any (?) desc, at desc limit 10
       """;
 
-  /** The creation, edit or deletion of a resource. */
+  private static final String RELEASES =
+      """
+      select ? as kind, 'Signalbox' as name, version, previous_version, at from release_change
+      where previous_version is not null and at > ? and at <= ? order by at desc limit 1
+      """;
+
+  /** The creation, edit or deletion of a resource, or the start of another release. */
   public record Change(
       String kind,
       String name,
@@ -63,6 +72,9 @@ public record SuspectFinder(Connection connection, String tenant) {
       Optional<String> previousVersion,
       Instant at) {
     public String describe() {
+      if (kind.equals(RELEASE)) {
+        return "the change to release " + version.orElse("");
+      }
       return version.map(it -> "version " + it).orElse("the deletion") + " of " + kind + " " + name;
     }
   }
@@ -87,7 +99,11 @@ public record SuspectFinder(Connection connection, String tenant) {
           .filter(it -> it != Symptom.Influence.NONE)
           .ifPresent(it -> ranked.computeIfAbsent(it, _ -> new ArrayList<>()).add(change));
     }
-    return ranked.isEmpty() ? List.of() : ranked.lastEntry().getValue();
+    List<Change> suspects = ranked.isEmpty() ? new ArrayList<>() : ranked.lastEntry().getValue();
+    // A release can change what any definition means, so no edit clears it.
+    suspects.addAll(
+        Sql.query(connection, RELEASES, SuspectFinder::read, RELEASE, after, firstFailure));
+    return suspects.stream().sorted(Comparator.comparing(Change::at).reversed()).toList();
   }
 
   /** Omits a refused target that the subject never reached, because it may be another team's. */

@@ -1,10 +1,12 @@
 package io.signalbox.http.rest.ops;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.Urgency;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.cluster.ClusterUpgrade;
@@ -23,7 +25,11 @@ public record UpgradeRoutes(ClusterUpgrade upgrade, AuditTrail audit) {
 
   private ApiResponse status(ApiCall call) {
     call.requireOperator();
-    return ApiResponse.ok(upgrade.status());
+    ObjectNode status = (ObjectNode) Json.tree(upgrade.status());
+    if (call.query("check").filter("true"::equals).isPresent()) {
+      status.set("check", Json.tree(upgrade.check()));
+    }
+    return ApiResponse.ok(status);
   }
 
   private ApiResponse finish(ApiCall call) {

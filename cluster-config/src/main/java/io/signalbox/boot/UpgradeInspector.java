@@ -1,0 +1,101 @@
+package io.signalbox.boot;
+
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.TreeMultimap;
+import com.typesafe.config.Config;
+import io.signalbox.boot.config.ConfigLoader;
+import io.signalbox.boot.database.StoredFormatCheck;
+import io.signalbox.protocol.cluster.UpgradeReport;
+import io.signalbox.protocol.support.net.OutboundNetwork;
+import io.signalbox.protocol.support.net.ProxyBypassList;
+import io.signalbox.runtime.catalog.UpgradeCheck;
+import io.signalbox.runtime.catalog.UpgradeFinding;
+import io.signalbox.runtime.storage.Sql;
+import java.io.IOException;
+import java.net.URI;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Builds the upgrade report from a database and a node's settings, both for the command and for a
+ * running node. The format level tells which changes are new to the database.
+ */
+final class UpgradeInspector {
+  private static final int LEVEL_OF_06 = 9;
+
+  private static final List<String> UNSEEN =
+      List.of(
+          "What your programs send and expect. Compare them with docs/reference/changed-behaviour.md.",
+          "Earlier versions of workflows, and the runs that still use them.",
+          "The settings of other nodes, and any that this process was not given.");
+
+  private static final List<String> UNSEEN_FROM_05 =
+      List.of(
+          "The proxy variables on the machines of commands and connectors.",
+          "Whether a provider can stream, and which amounts, end users and MCP sessions your programs use, unless the recorded calls of the last %d days show it."
+              .formatted(UpgradeCheck.RECENT_DAYS),
+          "Tools, secrets, sessions and approvers that a workflow computes.",
+          "People who approve runs that their own events start, and calls that taint tracking or a guardrail will hold.");
+
+  private UpgradeInspector() {}
+
+  /**
+   * Reads in a transaction in which the server refuses every change. Close the connection after it.
+   */
+  static UpgradeReport inspect(Connection connection, Config config)
+      throws IOException, SQLException {
+    connection.setAutoCommit(false);
+    Sql.execute(connection, "set transaction read only");
+    // Definitions are compiled between the statements.
+    Sql.execute(connection, "set local idle_in_transaction_session_timeout = 0");
+    if (!StoredFormatCheck.hasColumn(connection, "resource", "digest")) {
+      throw new IOException("The database has no tables of Signalbox. Check its name and schema.");
+    }
+    StoredFormatCheck.requireReadable(connection);
+    SetMultimap<UpgradeFinding, String> found = TreeMultimap.create();
+    OutboundNetwork network = OutboundNetwork.from(config::getString);
+    boolean hasProxy = network.httpProxy().isPresent() || network.httpsProxy().isPresent();
+    boolean isFrom05 = StoredFormatCheck.readLevel(connection) < LEVEL_OF_06;
+    if (StoredFormatCheck.hasColumn(connection, "person", "former_groups")) {
+      UpgradeCheck.run(connection, isFrom05, hasProxy, found::put);
+    } else {
+      found.put(UpgradeFinding.DATABASE_TOO_OLD, "all definitions and keys");
+    }
+    List<String> unseen = new ArrayList<>(UNSEEN);
+    if (isFrom05) {
+      checkSettings(config, network, found);
+      unseen.addAll(UNSEEN_FROM_05);
+    }
+    var items = found.keySet().stream().map(it -> it.toItem(List.copyOf(found.get(it))));
+    return new UpgradeReport(items.toList(), unseen);
+  }
+
+  private static void checkSettings(
+      Config config, OutboundNetwork network, SetMultimap<UpgradeFinding, String> found) {
+    // This machine's variables are the only sign of those on the others.
+    URI gateway = URI.create(config.getString("signalbox.runtime.notifications.public-url"));
+    boolean isKnown = !ProxyBypassList.parse("", "NO_PROXY").contains(gateway);
+    if (!(isKnown && network.noProxy().contains(gateway))) {
+      var finding = UpgradeFinding.PROXY_APPLIES_TO_COMMANDS;
+      network.httpProxy().ifPresent(it -> found.put(finding, "HTTP_PROXY is " + it));
+      network.httpsProxy().ifPresent(it -> found.put(finding, "HTTPS_PROXY is " + it));
+    }
+    String connectTimeout = "signalbox.agents.tools.http.connect-timeout";
+    var former = config.getDuration("signalbox.agents.guardrails.request-timeout");
+    if (config.getDuration(connectTimeout).compareTo(former) < 0) {
+      found.put(UpgradeFinding.GUARDRAIL_CONNECT_TIMEOUT, connectTimeout);
+    }
+    if (ConfigLoader.hasNetworkDefaults(config)) {
+      found.put(UpgradeFinding.CLUSTER_PORT_OPENS, "signalbox.cluster.discovery.secret");
+    }
+    String limit = "signalbox.runtime.notifications.max-concurrent";
+    if (config.getValue(limit).origin().resource() == null) {
+      found.put(UpgradeFinding.NOTIFICATION_LIMIT_SHARED, limit);
+    }
+    if (config.getBoolean("signalbox.telemetry.content")) {
+      found.put(UpgradeFinding.TELEMETRY_EXPORTS_MORE, "signalbox.telemetry.content");
+    }
+  }
+}
