@@ -5,8 +5,8 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * Predicts the capacity for one operation of a cluster with one machine per node. With n nodes, the
- * other party of a message, and the writer of a journal row, are remote in n - 1 cases of n. Each
- * cost is therefore extrapolated along that share.
+ * other party of a message, and the writer of a journal row, are remote in n - 1 cases of n. The
+ * shared costs are therefore extrapolated along that share.
  *
  * @param local the cost on a single node
  * @param clustered the cost in a cluster of the measured size
@@ -21,13 +21,17 @@ record ClusterCostModel(Cost local, Cost clustered, Cost apart, int measuredNode
     return nodes * PROCESSORS_PER_NODE * 1000 / predict(nodes, Cost::nodesMs);
   }
 
-  /** Returns the operations per second of one reader that takes turns with the database. */
-  double readerLimit(int nodes) {
-    return 1000 / predict(nodes, it -> it.elected().nodesMs() + it.elected().databaseMs());
+  /**
+   * Returns the operations per second that the elected node reads at least. It assumes that nothing
+   * overlaps, although the readers work in parallel. It does not fall with the size of the cluster,
+   * because the readers share the parsing of other nodes' rows.
+   */
+  double readerLimit() {
+    return 1000 / (local.elected().nodesMs() + local.elected().databaseMs());
   }
 
   double perSecond(int nodes) {
-    return Math.min(nodesLimit(nodes), readerLimit(nodes));
+    return Math.min(nodesLimit(nodes), readerLimit());
   }
 
   double databaseProcessors(int nodes) {

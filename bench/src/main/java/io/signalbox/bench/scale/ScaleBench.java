@@ -221,7 +221,7 @@ public final class ScaleBench implements Benchmark {
                 .row()
                 .put("perSecond", Math.round(model.perSecond(nodes)))
                 .put("nodesLimit", Math.round(model.nodesLimit(nodes)))
-                .put("readerLimit", Math.round(model.readerLimit(nodes)))
+                .put("readerLimit", Math.round(model.readerLimit()))
                 .put("databaseProcessors", (long) Math.ceil(model.databaseProcessors(nodes))));
       }
     }

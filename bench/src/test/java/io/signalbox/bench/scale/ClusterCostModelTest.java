@@ -45,4 +45,13 @@ class ClusterCostModelTest {
     assertThat(new JournalReaderCosts(100, 10, 40, 120, 30).runsPerSecond(8))
         .isCloseTo(1e4, within(1e-6));
   }
+
+  @Test
+  void noiseInTheReadersTrialsDoesNotMakeALargerClusterSlower() {
+    var noisy =
+        new OperationCostMeter.Cost(new ProcessorTime(1.7, 0.4, 0), new ProcessorTime(0.9, 0.3, 0));
+    ClusterCostModel model = new ClusterCostModel(cost(0.9), noisy, cost(1.3), 3);
+    assertThat(model.perSecond(10)).isCloseTo(5_000, within(1e-6));
+    assertThat(model.perSecond(30)).isCloseTo(5_000, within(1e-6));
+  }
 }
