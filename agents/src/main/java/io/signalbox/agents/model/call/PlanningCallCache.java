@@ -1,9 +1,8 @@
 package io.signalbox.agents.model.call;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.HashCode;
+import io.signalbox.analysis.taint.AnalysisCache;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.Owner;
@@ -16,32 +15,26 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
  * Makes the planning calls for outside agents, and keeps their outcomes on this node so that each
  * message of a user is planned once. A planning call is part of the agent's model call: it has the
- * same run, caller and budgets. It is safe for concurrent use.
+ * same run, caller and budgets. The outcomes are kept in {@link AnalysisCache}, from which an
+ * erasure drops them on every node. It is safe for concurrent use.
  */
 final class PlanningCallCache {
-  /** This also limits how long erased content stays in a node's memory. */
-  private static final Duration MAX_IDLE = Duration.ofMinutes(30);
-
   /** A failure is kept briefly, so that not every reply waits for a model that is down. */
   private static final Duration FAILURE_LIFETIME = Duration.ofMinutes(1);
 
-  private static final long MAX_CHARACTERS = 8 << 20;
+  /** The characters for which an outcome counts. */
+  private static final long NOMINAL_LENGTH = 2_000;
 
-  private record Key(String tenant, Owner owner, String model, HashCode request) {}
+  private record Key(PlanningCallCache planner, Owner owner, String model, HashCode request) {}
 
   private record Entry(Outcome outcome, Instant at) {}
 
-  private final Cache<Key, Entry> entries =
-      CacheBuilder.newBuilder()
-          .maximumWeight(MAX_CHARACTERS)
-          .<Key, Entry>weigher((_, it) -> it.outcome().toString().length())
-          .expireAfterAccess(MAX_IDLE)
-          .build();
   private final InstantSource clock;
   private final Function<Perform, Outcome> executor;
 
@@ -54,15 +47,21 @@ final class PlanningCallCache {
   /** Returns the planner for the reply to this call. */
   PlannerModel plannerFor(ModelCallContext parent) {
     AtomicInteger number = new AtomicInteger();
+    Owner owner = parent.origin().owner();
+    AnalysisCache cache = AnalysisCache.scopedTo(parent.tenant(), owner.principal());
     return (model, request) -> {
       HashCode digest = HashCode.fromBytes(Sha256.of(request.toString()));
-      var key = new Key(parent.tenant(), parent.origin().owner(), model, digest);
-      Entry known = entries.getIfPresent(key);
-      if (known != null && !hasExpired(known)) {
-        return known.outcome();
+      AtomicReference<Optional<Entry>> slot =
+          cache.get(
+              new Key(this, owner, model, digest),
+              _ -> NOMINAL_LENGTH,
+              () -> new AtomicReference<>(Optional.<Entry>empty()));
+      Optional<Entry> known = slot.get().filter(it -> !hasExpired(it));
+      if (known.isPresent()) {
+        return known.get().outcome();
       }
       Outcome outcome = executor.apply(call(parent, number.incrementAndGet(), model, request));
-      entries.put(key, new Entry(outcome, clock.instant()));
+      slot.set(Optional.of(new Entry(outcome, clock.instant())));
       return outcome;
     };
   }

@@ -4,6 +4,9 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.signalbox.protocol.support.concurrent.YieldPoint;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -14,7 +17,7 @@ import java.util.function.ToLongFunction;
 public final class AnalysisCache {
 
   /** Keeps nothing. */
-  public static final AnalysisCache NONE = new AnalysisCache("");
+  public static final AnalysisCache NONE = new AnalysisCache("", new AtomicLong());
 
   /** This also limits how long deleted content stays in a node's memory. */
   private static final Duration MAX_IDLE = Duration.ofMinutes(10);
@@ -37,19 +40,34 @@ public final class AnalysisCache {
 
   private record Entry(Object value, int bytes) {}
 
-  private final String scope;
+  /** The number of times that each tenant's entries were dropped. */
+  private static final Map<String, AtomicLong> INVALIDATIONS = new ConcurrentHashMap<>();
 
-  private AnalysisCache(String scope) {
+  private final String scope;
+  private final AtomicLong invalidations;
+  private final long invalidationsAtStart;
+
+  private AnalysisCache(String scope, AtomicLong invalidations) {
     this.scope = scope;
+    this.invalidations = invalidations;
+    this.invalidationsAtStart = invalidations.get();
   }
 
-  /** Returns the part of the cache that belongs to one caller. */
+  private static AtomicLong invalidationsOf(String tenant) {
+    return INVALIDATIONS.computeIfAbsent(tenant, _ -> new AtomicLong());
+  }
+
+  /**
+   * Returns the part of the cache that belongs to one caller, for one piece of work. It adds
+   * nothing after an invalidation, because that work may hold erased text.
+   */
   public static AnalysisCache scopedTo(String tenant, String caller) {
-    return new AnalysisCache(tenant + "|" + caller);
+    return new AnalysisCache(tenant + "|" + caller, invalidationsOf(tenant));
   }
 
   /** Drops the entries of all of a tenant's callers, because an entry does not know its run. */
   public static void invalidate(String tenant) {
+    invalidationsOf(tenant).incrementAndGet();
     String prefix = tenant + "|";
     ENTRIES.asMap().keySet().removeIf(it -> it.scope().startsWith(prefix));
   }
@@ -74,6 +92,10 @@ public final class AnalysisCache {
     T value = compute.get();
     long bytes = BYTES_PER_ENTRY + BYTES_PER_CHAR * length.applyAsLong(value);
     ENTRIES.put(scoped, new Entry(value, (int) Math.min(bytes, Integer.MAX_VALUE)));
+    // The check follows the write, so that no invalidation can fall between them.
+    if (invalidations.get() != invalidationsAtStart) {
+      ENTRIES.invalidate(scoped);
+    }
     return value;
   }
 }
