@@ -241,11 +241,25 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
       turn.get()
           .waits()
           .findWithdrawal(call)
+          .or(() -> findUnsent(turn.get(), call, abandon))
           .map(it -> new SessionEvent.ToolSettled(abandon.key(), call.id(), it, Optional.empty()))
           .ifPresent(events::add);
     }
     events.add(new SessionEvent.Abandoned(abandon.key()));
     return advance(state, at, events.toArray(SessionEvent[]::new));
+  }
+
+  /** A withdrawal goes to another run, so the turn's own run cannot tell whether it was made. */
+  private static Optional<Outcome> findUnsent(
+      AgentExchange turn, ModelAnswer.Call call, SessionCommand.Abandon abandon) {
+    String detail = "The turn was stopped before the call was sent.";
+    return abandon
+        .recordedCalls()
+        .filter(it -> !it.contains(call.id()) && !WaitWithdrawals.isCall(turn, call))
+        .map(
+            _ ->
+                SessionStepPlanner.failed("runtime", 409, detail)
+                    .withCode(ErrorCode.CALL_WITHDRAWN));
   }
 
   /** Returns the reason why the session's content cannot be erased now, if there is one. */

@@ -73,6 +73,16 @@ class FailedTurnMemoryTest {
   }
 
   @Test
+  void aCallThatItsRunNeverRecordedIsRememberedAsNotSent() {
+    var session =
+        paid(agent())
+            .model("k1", 2, wants(call("mail", "{}"), call("ship", "{}")))
+            .abandon("k1", List.of("m0001t001", "m0002t001"));
+    assertThat(nextPrompt(session).toString())
+        .contains("mail {}: It is unknown whether", "ship {}: The call was not carried out");
+  }
+
+  @Test
   void blockedArgumentsAndUncheckedRepliesAreLeftOut() {
     var session =
         paid(agent())

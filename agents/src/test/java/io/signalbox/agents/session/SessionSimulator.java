@@ -62,6 +62,11 @@ final class SessionSimulator {
     return store(loop.toolSettled(state, settled, now));
   }
 
+  SessionSimulator abandon(String key, List<String> recordedCalls) {
+    return store(
+        loop.abandon(state, new SessionCommand.Abandon(key, Optional.of(recordedCalls)), now));
+  }
+
   SessionSimulator abandon(String key) {
     return store(loop.abandon(state, new SessionCommand.Abandon(key), now));
   }

@@ -307,7 +307,7 @@ public final class ProgressRule {
 
   /**
    * A chat that is stopped before its run has recorded a call tells the model that the outcome is
-   * unknown.
+   * unknown, if the run's notice was lost.
    */
   private static boolean wasStoppedInTransit(BookingEvidence booking) {
     return occurs(booking.stops(), 0)

@@ -138,8 +138,22 @@ public interface SessionCommand extends Sent {
   /** Stops the turn that is working, if there is one. Turns that only wait are not affected. */
   record Interrupt(String by, ActorRef<Heeded> replyTo) implements SessionCommand {}
 
-  /** Tells the session that the run no longer needs the reply. */
-  record Abandon(String key) implements SessionCommand {}
+  /**
+   * Tells the session that the run no longer needs the reply.
+   *
+   * @param recordedCalls the ids of all tool calls that the run has recorded for the message. It
+   *     will never send another. Absent if the run no longer knows them.
+   */
+  record Abandon(String key, Optional<List<String>> recordedCalls) implements SessionCommand {
+    @JsonCreator
+    public Abandon {
+      recordedCalls = recordedCalls.map(List::copyOf);
+    }
+
+    public Abandon(String key) {
+      this(key, Optional.empty());
+    }
+  }
 
   record Get(ActorRef<SessionView> replyTo) implements SessionCommand {}
 

@@ -71,9 +71,40 @@ public final class RunEffectDeriver {
     WaitNotices.changedInChild(run, before, after).ifPresent(effects::add);
     Consumer<RunEffect> add = it -> ReplayEffects.confine(after, it).forEach(effects::add);
     for (RunEvent event : events) {
-      of(run, own, event, before, stateFor(event, events, before, after)).forEach(add);
+      of(run, own, event, before, stateFor(event, events, before, after))
+          .map(it -> withRecordedCalls(it, events, before))
+          .forEach(add);
     }
     return effects;
+  }
+
+  /**
+   * Tells an abandoned turn which of its calls may have been sent. They end in the same batch as
+   * the turn, so each is in the earlier state or in that batch.
+   */
+  private static RunEffect withRecordedCalls(
+      RunEffect effect, List<RunEvent> events, RunState before) {
+    if (!(effect instanceof RunEffect.SendToSession(var session, SessionCommand.Abandon abandon))) {
+      return effect;
+    }
+    return before.live().values().stream()
+        .filter(
+            it -> it.work() instanceof TaskState.Calling call && call.key().equals(abandon.key()))
+        .findFirst()
+        .<RunEffect>map(
+            turn -> {
+              List<String> calls = new ArrayList<>();
+              turn.children()
+                  .forEach(id -> before.get(id).asked().ifPresent(it -> calls.add(it.callId())));
+              for (RunEvent event : events) {
+                if (event instanceof RunEvent.ToolRequested it && it.parent() == turn.id()) {
+                  calls.add(it.callId());
+                }
+              }
+              return new RunEffect.SendToSession(
+                  session, new SessionCommand.Abandon(abandon.key(), Optional.of(calls)));
+            })
+        .orElse(effect);
   }
 
   /**

@@ -14,6 +14,7 @@ import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.blob.JsonValueWalker;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -146,6 +147,18 @@ class ChatMessageRunTest {
 
     run.fail("r1-2", 1, "runtime", 409);
     assertThat(commands(run.effects, SessionCommand.Abandon.class))
-        .contains(new SessionCommand.Abandon(asked.key()));
+        .contains(new SessionCommand.Abandon(asked.key(), Optional.of(List.of())));
+  }
+
+  @Test
+  void aCancelledRunNamesTheCallsThatItHasRecorded() {
+    request(InternalTools.ASK, "{\"to\":\"billing\",\"message\":\"Refund it.\"}");
+    run.give(
+        new RunInput.Control(
+            RunCommand.Verb.CANCEL, "user:ada", Optional.empty(), Optional.empty()));
+    assertThat(commands(run.effects, SessionCommand.Abandon.class))
+        .filteredOn(it -> it.key().equals("r1-2"))
+        .singleElement()
+        .satisfies(it -> assertThat(it.recordedCalls().orElseThrow()).hasSize(1));
   }
 }
