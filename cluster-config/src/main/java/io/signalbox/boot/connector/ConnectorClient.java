@@ -146,8 +146,8 @@ final class ConnectorClient implements AutoCloseable {
 
   private GatewayConnection connect(URI gateway, ProxySelector proxies)
       throws IOException, ExecutionException, TimeoutException, InterruptedException {
-    var builder = HttpClient.newBuilder().sslContext(tls.context()).connectTimeout(TIMEOUT);
-    var client = new OutboundClient(builder.proxy(proxies));
+    var builder = HttpClient.newBuilder().connectTimeout(TIMEOUT);
+    var client = new OutboundClient(builder.proxy(proxies), tls.context());
     var connection = new GatewayConnection(client, executor, settings.maxConcurrentCalls(), clock);
     try {
       URI address = gateway.resolve(ConnectorFrame.PATH);

@@ -50,7 +50,7 @@ public final class OutboundHttpTransport implements AutoCloseable {
     this.settings = settings;
     this.clock = clock;
     this.client = new OutboundClient(newClient());
-    this.identified = TlsIdentity.clients(tls -> new OutboundClient(newClient().sslContext(tls)));
+    this.identified = TlsIdentity.clients(tls -> new OutboundClient(newClient(), tls));
   }
 
   private HttpClient.Builder newClient() {

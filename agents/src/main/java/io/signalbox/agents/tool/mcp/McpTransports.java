@@ -75,7 +75,7 @@ final class McpTransports implements AutoCloseable {
     this.httpTransport = new OutboundHttpTransport(web, egress, clock);
     this.users = new UserCredentials(secretStore, httpTransport, tokens);
     this.client = new OutboundClient(newClient());
-    this.identified = TlsIdentity.clients(tls -> new OutboundClient(newClient().sslContext(tls)));
+    this.identified = TlsIdentity.clients(tls -> new OutboundClient(newClient(), tls));
     this.egress = new EgressGuard(egress);
   }
 

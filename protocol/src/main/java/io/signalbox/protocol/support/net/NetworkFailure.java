@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLSession;
 
 /**
  * Decides for every outbound request whether it was sent, and explains why it failed. Explanations
@@ -42,11 +43,21 @@ public record NetworkFailure(Throwable failure, Optional<ProxyServer> proxy) {
    * @param writes how often the client may have written the request to a connection
    */
   public IOException toException(int writes) {
+    return toException(writes, false);
+  }
+
+  /**
+   * Like {@link #toException(int)}, for a connection that may have used TLS.
+   *
+   * @param mayRenegotiate whether the server may have begun a second handshake after it had read
+   *     the request, so that a failed handshake proves nothing
+   */
+  public IOException toException(int writes, boolean mayRenegotiate) {
     // The JDK also starts to write if the server hangs up in the handshake, but has no keys then.
     boolean lacksKeys = has(SSLHandshakeException.class) && rootMessage().matches(HANDSHAKE_ENDED);
     // In TLS 1.3, a client writes before the server has checked its certificate. A server that
     // refuses the certificate ends the handshake, and so never decrypts the request.
-    if (writes == 0 || (writes == 1 && (lacksKeys || isClientRefused()))) {
+    if (writes == 0 || (writes == 1 && !mayRenegotiate && (lacksKeys || isClientRefused()))) {
       String way = proxy.map(it -> " through the proxy " + it).orElse("");
       String other = "the connection" + way + " failed (" + rootMessage() + "). Check the network.";
       return new RequestNotSentException(findCause().orElse(other), failure);
@@ -55,6 +66,11 @@ public record NetworkFailure(Throwable failure, Optional<ProxyServer> proxy) {
     return isClear && failure instanceof IOException it
         ? it
         : new IOException(findCause().orElseGet(this::rootMessage), failure);
+  }
+
+  /** Returns whether the session's protocol lets a server begin another handshake at any time. */
+  public static boolean allowsRenegotiation(SSLSession session) {
+    return !session.getProtocol().equals("TLSv1.3");
   }
 
   /** Returns whether the server has refused the client's certificate, or the lack of one. */

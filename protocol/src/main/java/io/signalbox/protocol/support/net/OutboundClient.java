@@ -2,6 +2,7 @@ package io.signalbox.protocol.support.net;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -13,6 +14,7 @@ import java.net.http.HttpTimeoutException;
 import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
 import java.nio.ByteBuffer;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLContext;
 
 /**
  * Sends requests through the installed {@link OutboundNetwork}, and follows no redirects. A request
@@ -35,13 +38,28 @@ public final class OutboundClient implements AutoCloseable {
   private static final String LOGIN = "Proxy-Authorization";
 
   private final HttpClient http;
+  private final RenegotiationTracker renegotiations;
 
   public OutboundClient(Duration connectTimeout) {
     this(HttpClient.newBuilder().connectTimeout(connectTimeout));
   }
 
+  /** Creates a client with the default TLS context, which replaces one in the settings. */
   public OutboundClient(HttpClient.Builder settings) {
-    this.http = settings.build();
+    this(settings, defaultTls());
+  }
+
+  public OutboundClient(HttpClient.Builder settings, SSLContext tls) {
+    this.renegotiations = new RenegotiationTracker(tls);
+    this.http = settings.sslContext(renegotiations.context()).build();
+  }
+
+  private static SSLContext defaultTls() {
+    try {
+      return SSLContext.getDefault();
+    } catch (NoSuchAlgorithmException e) {
+      throw new UncheckedIOException(new IOException(e));
+    }
   }
 
   public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler)
@@ -83,7 +101,8 @@ public final class OutboundClient implements AutoCloseable {
       throw NetworkFailure.proxyRefusal(407);
     } catch (IOException e) {
       int writes = body.map(ObservedBody::withdraw).orElse(Integer.MAX_VALUE);
-      throw new NetworkFailure(e, proxy).toException(writes - refusedWrites);
+      throw new NetworkFailure(e, proxy)
+          .toException(writes - refusedWrites, renegotiations.mayRenegotiate(request.uri()));
     } catch (InterruptedException e) {
       if (body.isPresent() && body.get().withdraw() == 0) {
         var late = new HttpTimeoutException("The caller stopped waiting.");

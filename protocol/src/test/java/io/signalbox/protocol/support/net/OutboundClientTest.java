@@ -14,13 +14,21 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
+import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class OutboundClientTest {
   private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
@@ -95,6 +103,47 @@ class OutboundClientTest {
         assertThatThrownBy(call::get).cause().isInstanceOf(RequestNotSentException.class);
       }
     }
+  }
+
+  @Test
+  void aServerThatHangsUpInARenegotiationMayHaveGotTheRequest(@TempDir Path folder)
+      throws Exception {
+    SSLContext tls = selfSigned(folder.resolve("server.p12"));
+    try (var listener = new ServerSocket(0, 5, LOOPBACK);
+        var thread = Executors.newVirtualThreadPerTaskExecutor();
+        var client = new OutboundClient(HttpClient.newBuilder(), tls)) {
+      String address = "https://127.0.0.1:" + listener.getLocalPort();
+      var call = thread.submit(() -> post(client, address, TIMEOUT));
+      try (var plain = listener.accept()) {
+        var socket = (SSLSocket) tls.getSocketFactory().createSocket(plain, null, false);
+        socket.setEnabledProtocols(new String[] {"TLSv1.2"});
+        assertThat(socket.getInputStream().read()).isEqualTo('P');
+        socket.startHandshake();
+        // The client's next record begins the second handshake.
+        assertThat(plain.getInputStream().read(new byte[16_384])).isPositive();
+      }
+      assertThatThrownBy(call::get)
+          .hasStackTraceContaining("SSLHandshakeException")
+          .cause()
+          .isInstanceOf(IOException.class)
+          .isNotInstanceOf(RequestNotSentException.class);
+    }
+  }
+
+  private static SSLContext selfSigned(Path file) throws Exception {
+    String keytool = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
+    List<String> command = new ArrayList<>(List.of(keytool, "-keystore", file.toString()));
+    command.addAll(List.of("-genkeypair", "-keyalg", "EC", "-storepass", "password"));
+    command.addAll(List.of("-dname", "CN=server", "-ext", "san=ip:127.0.0.1"));
+    assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+    KeyStore store = KeyStore.getInstance(file.toFile(), "password".toCharArray());
+    var keys = KeyManagerFactory.getInstance("PKIX");
+    keys.init(store, "password".toCharArray());
+    var trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(store);
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+    return tls;
   }
 
   @Test
