@@ -24,7 +24,7 @@ record BillComparison(
         sum(usage, "calls") - lost.size(),
         lost.size(),
         model.billedMicros(),
-        sum(usage, "costMicros"),
+        sum(usage, "costMicros") - sum(lost, "costMicros"),
         Math.round(BudgetedModelAccess.spent(admin) * 1e6));
   }
 

@@ -17,6 +17,9 @@ import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.quota.QuotaAmounts;
+import io.signalbox.protocol.quota.QuotaEvent;
+import io.signalbox.protocol.quota.QuotaEventBatch;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.thread.ModelCallIds;
@@ -60,6 +63,7 @@ class LostModelCallsTest {
         views.reader();
         views.caughtUp();
         var _ = query(connection, "update format_level set level = 8 returning level");
+        writeReservations(connection);
         writeRuns(connection);
         writeSession(connection);
         views.caughtUp();
@@ -78,8 +82,8 @@ class LostModelCallsTest {
         assertThat(
                 query(
                     connection,
-                    "select concat_ws(' ', sum(calls), sum(unpriced_calls), sum(failed_calls), sum(cost_micros)) from model_usage"))
-            .containsExactly("4 4 0 0");
+                    "select concat_ws(' ', sum(calls), sum(unpriced_calls), sum(failed_calls), sum(cost_micros), sum(estimated_calls)) from model_usage"))
+            .containsExactly("4 2 0 750 2");
 
         // A parallel branch with the same request has another key.
         String parallel = record(pool, "cancelled", "other", 2500);
@@ -150,6 +154,21 @@ class LostModelCallsTest {
     return id;
   }
 
+  /** Budgets cover a run's second attempt and two calls of the agent, of which one is lost. */
+  private static void writeReservations(Connection connection) throws SQLException {
+    List<QuotaEvent> events =
+        List.of(reserved("k/2/1", 700), reserved("m/1/1/node/1", 4), reserved("m/2/1/node/1", 50));
+    var batch = new QuotaEventBatch(BEGIN.plusSeconds(3), "", events);
+    TestJournalWriter.write(connection, "quota|t", 1, "quota-turn", batch);
+  }
+
+  private static QuotaEvent reserved(String key, long micros) {
+    var amounts = new QuotaAmounts(1, 1, micros, 1);
+    var estimate = Optional.of(new QuotaEvent.Estimate(amounts, Optional.empty()));
+    return new QuotaEvent.Reserved(
+        key, amounts, List.of(), Map.of(), List.of(), BEGIN, false, estimate);
+  }
+
   private static void writeCancelledRun(Connection connection, String id) throws SQLException {
     RunEvent[] first = {sent(CallKind.MODEL, 1, false)};
     writeRun(connection, id, first, new RunEvent[] {unknown(ErrorCode.OUTCOME_UNKNOWN)});
@@ -204,7 +223,7 @@ class LostModelCallsTest {
     List<SessionEvent> events =
         List.of(
             new SessionEvent.MessageReceived(
-                "k",
+                "m",
                 new RunId("t", "agent"),
                 1,
                 agent,
@@ -216,9 +235,9 @@ class LostModelCallsTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty()),
-            new SessionEvent.ModelAsked("k", 1, Optional.empty(), false),
-            new SessionEvent.ModelAsked("k", 2, Optional.empty(), false),
-            new SessionEvent.ModelAsked("k", 2, Optional.empty(), true));
+            new SessionEvent.ModelAsked("m", 1, Optional.empty(), false),
+            new SessionEvent.ModelAsked("m", 2, Optional.empty(), false),
+            new SessionEvent.ModelAsked("m", 2, Optional.empty(), true));
     for (int i = 0; i < events.size(); i++) {
       TestJournalWriter.write(
           connection,

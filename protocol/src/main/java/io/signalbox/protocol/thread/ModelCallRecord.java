@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param id unique; recording the same id again changes nothing
  * @param request the stored request, for a call through a model endpoint
  * @param model {@code provider/model}, or the requested name if no model was chosen
- * @param costMicros absent if the model has no price or the attempt was lost
+ * @param costMicros absent if the model has no price, or a lost attempt has no estimate
  * @param estimated whether the cost rests on an assumed price or on assumed tokens
  */
 public record ModelCallRecord(
@@ -48,6 +48,12 @@ public record ModelCallRecord(
       TokenUsage usage,
       Optional<Long> costMicros) {
     this(id, origin, request, api, model, result, usage, costMicros, false);
+  }
+
+  /** Returns a copy with this estimate as its cost. */
+  public ModelCallRecord withEstimate(long micros) {
+    return new ModelCallRecord(
+        id, origin, request, api, model, result, usage, Optional.of(micros), true);
   }
 
   /**

@@ -24,7 +24,7 @@ final class UsageTotals {
    * as a call, as it does in the budgets.
    */
   private static final String COUNTED =
-      "(status = 200 or input_tokens + output_tokens > 0 or (cost_micros is null and status = "
+      "(status = 200 or input_tokens + output_tokens > 0 or (cost_micros is distinct from 0 and status = "
           + ModelCallRecord.LOST_STATUS
           + "))";
 

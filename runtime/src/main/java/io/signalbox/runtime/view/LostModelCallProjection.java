@@ -13,6 +13,9 @@ import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.quota.QuotaCommand;
+import io.signalbox.protocol.quota.QuotaEvent;
+import io.signalbox.protocol.quota.QuotaEventBatch;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.thread.ModelCallIds;
@@ -28,9 +31,13 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -61,11 +68,19 @@ final class LostModelCallProjection {
   /**
    * The row that records the loss of the call, or of the session's message, with this key.
    *
+   * @param call the number of a session's model call within its message
    * @param isCancelled whether the run gave the call up, so that its executor may still log it
    */
-  private record Loss(StoredJournalRow row, String key, Instant at, boolean isCancelled) {}
+  private record Loss(
+      StoredJournalRow row, String key, int call, Instant at, boolean isCancelled) {}
 
-  private record LostCall(ModelCallRecord call, String executionKey) {}
+  /**
+   * A lost attempt.
+   *
+   * @param billPrefix the beginning of the keys of its reservations
+   */
+  private record LostCall(
+      ModelCallRecord call, String executionKey, String billPrefix, Instant noticedAt) {}
 
   private record Start(Owner owner, String namespace) {}
 
@@ -76,7 +91,7 @@ final class LostModelCallProjection {
       if (event instanceof RunEvent.CallUnknown it && mayBeLostModelCall(it, batch)) {
         boolean isCancelled =
             it.errorCode() != ErrorCode.NODE_LOST && dispatch(batch, it.key()).isEmpty();
-        losses.add(new Loss(row, it.key(), batch.at(), isCancelled));
+        losses.add(new Loss(row, it.key(), 0, batch.at(), isCancelled));
       }
     }
   }
@@ -91,12 +106,13 @@ final class LostModelCallProjection {
   void add(StoredJournalRow row, SessionEventBatch batch) {
     for (SessionEvent event : batch.facts()) {
       if (event instanceof SessionEvent.ModelAsked it && it.again()) {
-        losses.add(new Loss(row, it.key(), batch.at(), false));
+        losses.add(new Loss(row, it.key(), it.call(), batch.at(), false));
       }
     }
   }
 
   void store(Connection connection, ContentKeyStore keys) throws SQLException {
+    List<LostCall> calls = new ArrayList<>();
     for (Loss loss : losses) {
       if (loss.isCancelled() && !Sql.exists(connection, LOGS_CANCELLED)) {
         continue;
@@ -111,9 +127,22 @@ final class LostModelCallProjection {
                   id,
                   () -> isRun ? runCall(history, loss) : agentCall(history, loss))
               .flatMap(Function.identity());
-      if (lost.isPresent()) {
-        LostCallLog.add(connection, lost.get().call(), loss.at(), lost.get().executionKey());
+      lost.ifPresent(calls::add);
+    }
+    // Each tenant's estimates are read once, back to the start of its earliest call.
+    calls.sort(Comparator.comparing(it -> it.call().result().startedAt()));
+    Map<String, ReservedEstimates> estimates = new HashMap<>();
+    for (LostCall lost : calls) {
+      ModelCallRecord call = lost.call();
+      String tenant = call.origin().tenant();
+      ReservedEstimates reserved = estimates.get(tenant);
+      if (reserved == null) {
+        reserved = ReservedEstimates.read(connection, tenant, call.result().startedAt());
+        estimates.put(tenant, reserved);
       }
+      ModelCallRecord priced =
+          reserved.findCost(lost.billPrefix()).map(call::withEstimate).orElse(call);
+      LostCallLog.add(connection, priced, lost.noticedAt(), lost.executionKey());
     }
   }
 
@@ -141,7 +170,7 @@ final class LostModelCallProjection {
     var origin =
         new ModelCallRecord.Origin(
             run.tenant(), runId, start.owner(), namespace, Optional.empty(), model, tags);
-    return Optional.of(toRecord(loss, key, origin, reference, sent.get().batch().at()));
+    return Optional.of(toRecord(loss, key, key + "/", origin, reference, sent.get().batch().at()));
   }
 
   private static Optional<Dispatch> dispatch(RunEventBatch batch, String key) {
@@ -169,13 +198,17 @@ final class LostModelCallProjection {
             batch -> event(batch, SessionEvent.ModelAsked.class, loss.key()).map(_ -> batch.at()),
             loss.key());
     Instant startedAt = askedAt.orElse(loss.at());
+    String billPrefix = loss.key() + "/" + loss.call() + "/";
     return history
         .findLast(
             SessionEventBatch.class,
             batch -> event(batch, SessionEvent.MessageReceived.class, loss.key()),
             loss.key())
         .filter(it -> !it.agent().model().startsWith("a2a/")) // A remote agent is not a model.
-        .map(it -> toRecord(loss, loss.key(), it.callOrigin(), Optional.empty(), startedAt));
+        .map(
+            it ->
+                toRecord(
+                    loss, loss.key(), billPrefix, it.callOrigin(), Optional.empty(), startedAt));
   }
 
   private static <T extends SessionEvent> Optional<T> event(
@@ -191,6 +224,7 @@ final class LostModelCallProjection {
   private static LostCall toRecord(
       Loss loss,
       String executionKey,
+      String billPrefix,
       ModelCallRecord.Origin origin,
       Optional<ModelCallReference> reference,
       Instant startedAt) {
@@ -209,7 +243,7 @@ final class LostModelCallProjection {
     var call =
         new ModelCallRecord(
             callId, origin, request, api, model, result, TokenUsage.NONE, Optional.empty());
-    return new LostCall(call, executionKey);
+    return new LostCall(call, executionKey, billPrefix, loss.at());
   }
 
   /** The rows of an entity that precede a loss. */
@@ -231,6 +265,47 @@ final class LostModelCallProjection {
         }
         return found;
       }
+    }
+  }
+
+  /** The costs that a tenant's budgets count for recent model calls if they are lost. */
+  private record ReservedEstimates(NavigableMap<String, Long> microsByKey) {
+    /** A reservation can precede the row that starts its call. */
+    private static final Duration LEAD = Duration.ofSeconds(10);
+
+    private static final String NEWEST_ROWS =
+        "select event_payload from event_journal where persistence_id = ? order by sequence_number desc limit 100000";
+
+    static ReservedEstimates read(Connection connection, String tenant, Instant since)
+        throws SQLException {
+      NavigableMap<String, Long> micros = new TreeMap<>();
+      String id = QuotaCommand.KEY.name() + "|" + tenant;
+      try (ResultSet row = Sql.open(connection, 100, NEWEST_ROWS, id)) {
+        while (row.next()) {
+          byte[] payload = row.getBytes("event_payload");
+          Optional<QuotaEventBatch> batch =
+              UnreadableRows.read(
+                      "event_journal",
+                      id,
+                      () ->
+                          JournalRow.read(payload, QuotaEventBatch.class, Optional.empty()).batch())
+                  .filter(it -> !it.at().isBefore(since.minus(LEAD)));
+          if (batch.isEmpty()) {
+            break;
+          }
+          for (var it : events(batch.get().facts(), QuotaEvent.Reserved.class).toList()) {
+            it.ifLost().ifPresent(lost -> micros.put(it.key(), lost.amounts().costMicros()));
+          }
+        }
+      }
+      return new ReservedEstimates(micros);
+    }
+
+    /** Returns the cost of the last model that a call has tried, if that has a price. */
+    Optional<Long> findCost(String keyPrefix) {
+      return Optional.ofNullable(microsByKey.lowerEntry(keyPrefix + Character.MAX_VALUE))
+          .filter(it -> it.getKey().startsWith(keyPrefix) && it.getValue() > 0)
+          .map(Map.Entry::getValue);
     }
   }
 }

@@ -45,6 +45,11 @@ public interface ModelCall<T, R> {
     return Optional.empty();
   }
 
+  /** Returns the failure of a call whose client has lost access during such a delay. */
+  default Optional<ModelAnswer.Failed> findRevocation() {
+    return Optional.empty();
+  }
+
   /** Returns a freeze of the agent, or of the caller or a namespace of the origin. */
   static Optional<Freeze> findFreeze(
       TenantLimits limits, String agent, Optional<MessageOrigin> origin) {

@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.pipeline;
 
+import com.google.common.collect.Comparators;
 import io.signalbox.agents.model.provider.ModelDispatcher;
 import io.signalbox.agents.model.provider.ModelPriceTable;
 import io.signalbox.agents.model.provider.ModelTariff;
@@ -103,7 +104,10 @@ public record ModelPipeline(
     var sender =
         new ModelDispatcher.Sender(
             origin.owner().team().orElse(""),
-            () -> call.findFreeze(rules(origin.tenant()).limits()).map(ModelCall::frozenFailure));
+            () ->
+                call.findFreeze(rules(origin.tenant()).limits())
+                    .map(ModelCall::frozenFailure)
+                    .or(call::findRevocation));
     Optional<ModelAnswer.Failed> frozen =
         attempt.number() > 1 ? sender.findRefusal().get() : Optional.empty();
     if (frozen.isPresent()) {
@@ -121,7 +125,10 @@ public record ModelPipeline(
         ModelCallSpans.reportRefusal(call.caller(), refusal.get());
         return ProviderResult.unsent(refusal.get());
       }
-      recorder.started(List.of(toLostEntry(call, attempt)));
+      // Only a recorder with an account of its own stores the entry, so no other needs its cost.
+      Optional<Long> lostCost =
+          recorder.budget().flatMap(_ -> budgets.estimateCost(prices)).filter(it -> it > 0);
+      recorder.started(List.of(toLostEntry(call, attempt, lostCost)));
       startedAt = clock.instant();
       budgets.markSent();
       call.announce(CostHeaders.of(budgets.balance()));
@@ -135,26 +142,27 @@ public record ModelPipeline(
       result.consumption().ifPresent(cost::add);
       call.announce(cost.withCost(budgets.balance()));
     }
-    Instant resentAt = startedAt.plus(result.contact().droppedAfter().orElse(Duration.ZERO));
     List<ModelCallRecord> entries = new ArrayList<>();
-    Optional<ProviderResult<T>> dropped = result.contact().findDropped();
-    if (dropped.isPresent()) {
-      Span first = ModelCallSpans.start(call.caller(), model, startedAt);
-      entries.add(report(call, attempt, first, startedAt, resentAt, dropped.get()));
+    Instant resentAt = startedAt;
+    for (Duration after : result.contact().droppedAfter()) {
+      Instant sentAt = resentAt;
+      resentAt = Comparators.min(sentAt.plus(after), endedAt);
+      Span own = ModelCallSpans.start(call.caller(), model, sentAt);
+      entries.add(report(call, attempt, own, sentAt, resentAt, result.contact().droppedResult()));
     }
     entries.add(report(call, attempt, span, resentAt, endedAt, result));
     recorder.ended(entries, Optional.empty());
     return result;
   }
 
-  private ModelCallRecord toLostEntry(ModelCall<?, ?> call, Attempt attempt) {
+  private ModelCallRecord toLostEntry(ModelCall<?, ?> call, Attempt attempt, Optional<Long> cost) {
     var code = ErrorCode.NODE_LOST.asField();
     Instant now = clock.instant();
     var lost =
         new ModelCallRecord.Result(
             ModelCallRecord.LOST_STATUS, code, now, Duration.ZERO, Optional.empty(), false);
-    var nothing = new ProviderResult.Consumption(TokenUsage.NONE, Optional.empty());
-    return call.caller().entry(attempt.target().model(), lost, nothing);
+    var estimate = new ProviderResult.Consumption(TokenUsage.NONE, cost).asEstimate();
+    return call.caller().entry(attempt.target().model(), lost, estimate);
   }
 
   /** Reports a request in the metrics and spans, and returns its entry for the call log. */
@@ -309,6 +317,19 @@ public record ModelPipeline(
                   .withCode(it.errorCode()));
         }
       }
+    }
+
+    /** Returns the cost that counts if the attempt is lost, also if no budget covers it. */
+    Optional<Long> estimateCost(TenantPrices prices) {
+      Bill bill =
+          reserved.orElseGet(
+              () ->
+                  bill(
+                      call.demand(attempt, Optional.empty()),
+                      AttemptDemand.Measure.WORST,
+                      prices.forTenant(call.caller().origin().tenant()),
+                      false));
+      return bill.estimate().map(QuotaAmounts::costMicros);
     }
 
     private static List<Step> steps(boolean measuresFirst, List<Integer> lower) {

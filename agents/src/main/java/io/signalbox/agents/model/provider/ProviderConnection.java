@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -53,7 +54,7 @@ final class ProviderConnection {
   private final CallTimer timer;
   private ProviderFailures failures;
   private Map<String, String> responseHeaders = Map.of();
-  private Optional<Duration> droppedAfter = Optional.empty();
+  private final List<Duration> droppedAfter = new ArrayList<>();
   private List<String> droppedBetas = List.of();
   private String challenge = "";
   private boolean billable;
@@ -79,12 +80,16 @@ final class ProviderConnection {
   /** Describes the latest response. */
   ProviderContact contact() {
     return new ProviderContact(
-        provider.kind(), provider.address(), responseHeaders, timer.firstToken(), droppedAfter);
+        provider.kind(),
+        provider.address(),
+        responseHeaders,
+        timer.firstToken(),
+        List.copyOf(droppedAfter));
   }
 
-  /** Notes that the server dropped a request, which is about to be sent again. */
+  /** Notes that the server dropped a request, which is sent again. */
   void markDropped(Duration after) {
-    droppedAfter = Optional.of(after);
+    droppedAfter.add(after);
   }
 
   /**
@@ -185,7 +190,8 @@ final class ProviderConnection {
     failures = new ProviderFailures(provider.name(), headers, provider.headers().secrets());
     timer.start(operation.streams());
     billable = true;
-    ProviderExchange exchange = provider.transport().open(target, headers, body, timer.until());
+    ProviderExchange exchange =
+        provider.transport().open(target, headers, body, timer.until(), this::markDropped);
     responseHeaders = passedHeaders(exchange.headers());
     provider.isLlamaCpp().set("llama.cpp".equals(exchange.headers().get("server")));
     if (exchange.status() / 100 == 2) {

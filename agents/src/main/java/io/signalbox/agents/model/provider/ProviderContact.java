@@ -4,6 +4,7 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -15,20 +16,20 @@ import java.util.Optional;
  * @param headers the response headers for the client: the provider's request id and rate limits,
  *     and {@code Signalbox-Dropped} if a translation left something out
  * @param firstToken the time until the first output, if the provider streamed
- * @param droppedAfter the time after which the provider closed the connection of a first request,
- *     if the request was then sent again in another API
+ * @param droppedAfter for each request that was sent again because the provider closed its
+ *     connection without an answer, the time that it took
  */
 public record ProviderContact(
     String kind,
     Optional<URI> address,
     Map<String, String> headers,
     Optional<Duration> firstToken,
-    Optional<Duration> droppedAfter) {
+    List<Duration> droppedAfter) {
   public static final ProviderContact NONE = of("", Optional.empty());
 
   /** Returns a contact without headers or a stream. */
   public static ProviderContact of(String kind, Optional<URI> address) {
-    return new ProviderContact(kind, address, Map.of(), Optional.empty(), Optional.empty());
+    return new ProviderContact(kind, address, Map.of(), Optional.empty(), List.of());
   }
 
   /** Returns whether the attempt passed its budgets and named a provider that exists. */
@@ -36,11 +37,10 @@ public record ProviderContact(
     return !kind.isEmpty();
   }
 
-  /** Returns the failure of the dropped request, which is assumed to have cost nothing. */
-  public <T> Optional<ProviderResult<T>> findDropped() {
-    String detail = "The server closed the connection at /responses without an answer.";
-    return droppedAfter.map(
-        _ -> new ProviderResult.Failed<>(new ModelAnswer.Failed(503, detail), of(kind, address)));
+  /** Returns the failure of a dropped request, which is assumed to have cost nothing. */
+  public <T> ProviderResult<T> droppedResult() {
+    String detail = "The server closed the connection without an answer.";
+    return new ProviderResult.Failed<>(new ModelAnswer.Failed(503, detail), of(kind, address));
   }
 
   /** Returns a copy with one more header. */

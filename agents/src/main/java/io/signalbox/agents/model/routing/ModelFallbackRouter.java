@@ -169,8 +169,9 @@ public final class ModelFallbackRouter {
                 targets.stream().skip(i + 1L).findFirst(),
                 ModelTimeouts.of(route, i + 1 < targets.size(), routingRequest.deadline()));
         ProviderResult<T> result = callThroughBreaker(routingRequest, attempt, modelCall);
-        var dropped = result.contact().findDropped();
-        dropped.ifPresent(it -> attempts.add(RoutedResult.Tried.of(target.model(), it)));
+        for (int drop = 0; drop < result.contact().droppedAfter().size(); drop++) {
+          attempts.add(RoutedResult.Tried.of(target.model(), result.contact().droppedResult()));
+        }
         attempts.add(RoutedResult.Tried.of(target.model(), result));
         latest.put(target, result);
         ModelAnswer.Failed failed = result.findFailure().orElse(null);

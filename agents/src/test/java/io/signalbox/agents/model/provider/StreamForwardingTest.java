@@ -281,6 +281,21 @@ class StreamForwardingTest {
     Future<ProviderResult<ObjectNode>> third = open("openai", ModelApi.CHAT);
     server.send(ROLE + STOP + DONE).endStream();
     answered(third.get());
+    assertThat(second.get().contact().droppedAfter()).isEmpty();
+  }
+
+  @Test
+  void aRequestThatIsSentAgainOnANewConnectionIsReportedAsTwo() throws Exception {
+    Future<ProviderResult<ObjectNode>> first = open("openai", ModelApi.CHAT);
+    server.send(ROLE + STOP + DONE).endStream();
+    answered(first.get());
+
+    // The client cannot tell this from a close that followed its request.
+    server.hangUp();
+    Future<ProviderResult<ObjectNode>> second = open("openai", ModelApi.CHAT);
+    server.send(ROLE + STOP + DONE).endStream();
+    answered(second.get());
+    assertThat(second.get().contact().droppedAfter()).hasSize(1);
   }
 
   @Test

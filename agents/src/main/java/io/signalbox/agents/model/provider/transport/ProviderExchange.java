@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.LongSupplier;
+import javax.net.ssl.SSLSession;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.Header;
@@ -40,6 +41,7 @@ public final class ProviderExchange implements AutoCloseable {
   private long contentLength = -1;
   private int status;
   private boolean sent;
+  private boolean mayRenegotiate = true;
   private boolean ended;
   private boolean isPaced;
   private boolean isDrained;
@@ -220,7 +222,12 @@ public final class ProviderExchange implements AutoCloseable {
       return new ProviderTimeoutException();
     }
     IOException cause = timedOut ? new HttpTimeoutException("The deadline has passed.") : failure;
-    return new NetworkFailure(cause, proxy).toException(sent ? 1 : 0);
+    return new NetworkFailure(cause, proxy).toException(sent ? 1 : 0, mayRenegotiate);
+  }
+
+  /** Notes the TLS session of a request that has got no response. */
+  void noteSession(SSLSession session) {
+    mayRenegotiate = NetworkFailure.allowsRenegotiation(session);
   }
 
   boolean isAborted() {

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import org.apache.hc.client5.http.auth.UsernamePasswordCredentials;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
@@ -170,13 +171,25 @@ public final class ProviderHttpClient {
    */
   public ProviderExchange open(URI target, Map<String, String> headers, byte[] json, long until)
       throws IOException, CallException {
-    return open("POST", target, headers, json, until);
+    return open(target, headers, json, until, _ -> {});
+  }
+
+  /**
+   * Like {@link #open(URI, Map, byte[], long)}, and reports if the request was sent twice because a
+   * reused connection broke.
+   *
+   * @param onResent gets the time after which the first request failed
+   */
+  public ProviderExchange open(
+      URI target, Map<String, String> headers, byte[] json, long until, Consumer<Duration> onResent)
+      throws IOException, CallException {
+    return open("POST", target, headers, json, until, onResent);
   }
 
   /** Like {@link #open}, for a GET request. */
   public ProviderExchange get(URI target, Map<String, String> headers, long until)
       throws IOException, CallException {
-    return open("GET", target, headers, new byte[0], until);
+    return open("GET", target, headers, new byte[0], until, _ -> {});
   }
 
   /** Sends a request and reads its whole response within the timeout. A GET has no body. */
@@ -185,20 +198,26 @@ public final class ProviderHttpClient {
       throws IOException, CallException {
     long until = System.nanoTime() + timeout.toNanos();
     try (ProviderExchange exchange =
-        open(method, target, headers, body.getBytes(StandardCharsets.UTF_8), until)) {
+        open(method, target, headers, body.getBytes(StandardCharsets.UTF_8), until, _ -> {})) {
       byte[] bytes = exchange.readAll(new byte[0], MAX_TEXT_BYTES, () -> until);
       return new TextResponse(exchange.status(), new String(bytes, StandardCharsets.UTF_8));
     }
   }
 
   private ProviderExchange open(
-      String method, URI target, Map<String, String> headers, byte[] body, long until)
+      String method,
+      URI target,
+      Map<String, String> headers,
+      byte[] body,
+      long until,
+      Consumer<Duration> onResent)
       throws IOException, CallException {
     HttpHost host = new HttpHost(target.getScheme(), target.getHost(), target.getPort());
     Optional<ProxyServer> proxy = OutboundProxy.serverFor(target);
     CloseableHttpClient http = proxy.isEmpty() ? direct : proxied;
     try (EgressGuard.Permit _ = egress.permit(target)) {
       Optional<IOException> earlier = Optional.empty();
+      Optional<Duration> droppedAfter = Optional.empty();
       while (true) {
         HttpUriRequestBase request = newRequest(method, target, headers);
         var exchange = new ProviderExchange(request, proxy, body, until, watchdog, pacing);
@@ -211,6 +230,7 @@ public final class ProviderHttpClient {
               ScopedValue.where(ConnectionInput.CURRENT, exchange.input())
                   .call(() -> http.executeOpen(host, request, context));
           exchange.accept(response, context.getSSLSession() != null);
+          droppedAfter.ifPresent(onResent);
           return exchange;
         } catch (IOException | IllegalStateException e) {
           // The library throws IllegalStateException if it is aborted while it connects.
@@ -220,16 +240,24 @@ public final class ProviderHttpClient {
             throw denial.get();
           }
           boolean wasAnswered = exchange.status() > 0;
+          Optional.ofNullable(context.getSSLSession()).ifPresent(exchange::noteSession);
           IOException failure =
               exchange.explain(e instanceof IOException it ? it : new IOException(e));
           if (earlier.isPresent()
               || wasAnswered
               || exchange.isAborted()
               || !wasStale(context, startedAt)) {
-            // The provider may have read the first attempt, even if the second never left.
-            throw failure instanceof RequestNotSentException ? earlier.orElse(failure) : failure;
+            if (failure instanceof RequestNotSentException) {
+              // The provider may have read the first attempt, even if the second never left.
+              throw earlier.orElse(failure);
+            }
+            droppedAfter.ifPresent(onResent);
+            throw failure;
           }
           earlier = Optional.of(failure);
+          if (!(failure instanceof RequestNotSentException)) {
+            droppedAfter = Optional.of(Duration.ofNanos(System.nanoTime() - startedAt));
+          }
           // The other idle connections have probably been closed as well.
           pool.closeIdle(TimeValue.ZERO_MILLISECONDS);
         } catch (RuntimeException e) {
