@@ -56,6 +56,9 @@ final class StatusCommand extends ServerCommand {
           status.put(
               "warning",
               "The database is unavailable, so only model calls that may continue are served.");
+        } else if (check.path("name").asText().equals("admission")) {
+          String warning = check.path("detail").asText();
+          status.put("warning", (status.path("warning").asText() + " " + warning).strip());
         } else if (check.path("name").asText().equals("clock")
             && check.path("status").asText().equals("down")) {
           String warning =

@@ -219,7 +219,8 @@ final class NodeAssembly implements AutoCloseable {
     }
     // This must come last, because clients send requests as soon as the node reports that it is
     // ready.
-    health.modulesStarted(runtime.views(), runtime.continuingTenants());
+    health.modulesStarted(
+        runtime.views(), runtime.continuingTenants(), settings.http().admission().viewLag());
   }
 
   private HttpDependencies apiBackends(
@@ -267,6 +268,7 @@ final class NodeAssembly implements AutoCloseable {
             settings.runtime().tokens().issuers(),
             settings.agents().guardrails().credentials().keySet()),
         JournalLatency.of(system)::delay,
+        health::areViewsBehind,
         NodeSafetyCheck.find(
             node.config(),
             ContentKeyStore.of(system.classicSystem()).isEnabled(),

@@ -48,6 +48,7 @@ final class ReadinessMonitor implements AutoCloseable {
   private final ActorSystem<?> system;
   private final WriteProbe probe;
   private final DatabaseOutage outage;
+  private final ViewLagMeter viewLag = new ViewLagMeter();
   private final CompletableFuture<List<HealthCheck>> ready = new CompletableFuture<>();
   private final AtomicReference<Optional<Views>> views = new AtomicReference<>(Optional.empty());
   private final AtomicReference<List<HealthCheck>> latest =
@@ -61,6 +62,8 @@ final class ReadinessMonitor implements AutoCloseable {
   private volatile Supplier<Set<String>> continuingTenants = Set::of;
   private volatile HealthCheck probed = new HealthCheck("database", false, "not reached yet");
   private volatile HealthCheck viewsChecked = VIEWS_WAITING;
+  private volatile Duration maxViewLag = Duration.ZERO;
+  private volatile boolean areViewsBehind;
   private long lastHealthyNanos;
   private boolean wasUp;
   private boolean wasClockRight = true;
@@ -81,13 +84,19 @@ final class ReadinessMonitor implements AutoCloseable {
     return latest.get();
   }
 
+  /** Returns whether the views lag so far that new runs must be slowed down. */
+  boolean areViewsBehind() {
+    return areViewsBehind;
+  }
+
   /** Completes the first time that all checks pass. */
   CompletionStage<List<HealthCheck>> ready() {
     return ready;
   }
 
   /** Records that all modules have started and that the views can be queried. */
-  void modulesStarted(Views started, Supplier<Set<String>> continuing) {
+  void modulesStarted(Views started, Supplier<Set<String>> continuing, Duration maxLag) {
+    maxViewLag = maxLag;
     continuingTenants = continuing;
     views.set(Optional.of(started.withPolicy(ClientPolicy.STANDARD.withTimeout(TIMEOUT))));
   }
@@ -128,7 +137,9 @@ final class ReadinessMonitor implements AutoCloseable {
             ? List.of(database.tolerated(), checkCluster(), lists.tolerated())
             : List.of(database, checkCluster(), lists);
     checks.forEach(check -> NodeMetrics.recordReadiness(check.name(), check.up()));
-    latest.set(Stream.concat(checks.stream(), Stream.of(checkClock())).toList());
+    latest.set(
+        Stream.concat(checks.stream(), Stream.concat(Stream.of(checkClock()), checkSlowdown()))
+            .toList());
     boolean up = checks.stream().allMatch(HealthCheck::up);
     if (wasUp && !up) {
       log.warn(
@@ -162,6 +173,29 @@ final class ReadinessMonitor implements AutoCloseable {
     }
     wasClockRight = isRight;
     return new HealthCheck("clock", isRight, detail).tolerated();
+  }
+
+  private void noteLag(Duration lag) {
+    boolean isBehind = lag.compareTo(maxViewLag) > 0;
+    if (isBehind && !areViewsBehind) {
+      log.warn("{}", describeSlowdown());
+    } else if (areViewsBehind && !isBehind) {
+      log.info("The views have caught up, so new runs are no longer slowed down.");
+    }
+    areViewsBehind = isBehind;
+    NodeMetrics.recordSlowdown(isBehind);
+  }
+
+  /** Every node sees the same lag, so none leaves its load balancer for it. */
+  private Stream<HealthCheck> checkSlowdown() {
+    return areViewsBehind
+        ? Stream.of(new HealthCheck("admission", false, describeSlowdown()).tolerated())
+        : Stream.empty();
+  }
+
+  private String describeSlowdown() {
+    return "The views are more than %d s behind the journal, so new runs are slowed down. See the alert SignalboxViewsBehind."
+        .formatted(maxViewLag.toSeconds());
   }
 
   /** A load balancer must keep sending the model calls that continue or are meant to wait. */
@@ -209,6 +243,7 @@ final class ReadinessMonitor implements AutoCloseable {
     try {
       Views.Backlog backlog = Blocking.join(started.get().backlog());
       NodeMetrics.recordBacklog(backlog.rows(), backlog.unsettled(), backlog.age());
+      noteLag(viewLag.observe(backlog.read(), backlog.written(), System.nanoTime()));
       return new HealthCheck("views", true, backlog.rows() + " rows behind");
     } catch (RefusalException e) {
       return new HealthCheck("views", false, e.refusal().detail());

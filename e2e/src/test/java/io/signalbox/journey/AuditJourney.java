@@ -16,12 +16,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks that the audit trail can be searched, verified and exported, and that tampering is
@@ -106,6 +109,58 @@ class AuditJourney {
       }
     }
     assertThat(client.get("/v1/keys").expect(200).response().body()).doesNotContain("unrecorded");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          PUT  | roles/atomic       | {permissions: ['run:read']}
+          PUT  | budgets/atomic     | {scope: 'tool:unused', limits: {calls: 5}}
+          PUT  | agents/atomic      | {model: scripted/atomic, script: [{reply: Hi}]}
+          PUT  | audit/holds/atomic | {reason: atomic, namespace: nowhere}
+          PUT  | policies/atomic    | {rules: [{effect: deny, tools: [atomic]}]}
+          POST | keys               | {principal: 'service:atomic', roles: [viewer]}
+          POST | revocations        | {principal: 'user:atomic'}
+          """)
+  void aChangeAndItsEntryCommitTogether(String method, String resource, String yaml)
+      throws Exception {
+    String body = Client.yaml(yaml).toString();
+    String path = "/v1/" + resource;
+    String list = path.replace("/atomic", "");
+    try (Connection connection = JournalChainReader.open(GATEWAY.database())) {
+      Sql.execute(
+          connection,
+          "alter table audit_outbox add constraint broken check (notes not like '%was stored, but%') not valid");
+      try {
+        assertThat(
+                client
+                    .send(method, path, body, "Content-Type", "application/json")
+                    .response()
+                    .statusCode())
+            .isIn(500, 503);
+      } finally {
+        Sql.execute(connection, "alter table audit_outbox drop constraint broken");
+      }
+    }
+    assertThat(client.get(list).expect(200).response().body()).doesNotContain("atomic");
+    String action = resource.replaceFirst("/.*", "") + "." + method.toLowerCase(Locale.ROOT);
+    Eventually.get(
+        "the entry of the failed request",
+        () -> found("action=" + action).findValuesAsText("outcome"),
+        it -> it.contains("unchanged"));
+    assertThat(
+            client
+                .send(method, path, body, "Content-Type", "application/json")
+                .response()
+                .statusCode())
+        .isIn(200, 201);
+    assertThat(client.get(list).expect(200).response().body()).contains("atomic");
+    if (method.equals("PUT")) {
+      client.send("DELETE", path, "").expect(204);
+    }
   }
 
   @Test

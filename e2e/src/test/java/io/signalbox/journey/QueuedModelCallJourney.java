@@ -8,6 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,6 +64,37 @@ class QueuedModelCallJourney {
     client.send("DELETE", "/v1/freezes/" + freeze, "").expect(204);
     awaitRunning(0);
     assertThat(String.join(" ", prompts)).isEqualTo(sent);
+  }
+
+  @Test
+  void itIsNotSentIfItsKeyWasRevokedMeanwhile() throws Exception {
+    List<String> prompts = new CopyOnWriteArrayList<>();
+    CountDownLatch release = new CountDownLatch(1);
+    MODEL.answers(
+        it -> {
+          prompts.add(Json.MAPPER.readTree(it.body()).at("/messages/0/content").asText());
+          release.await();
+          return StubOpenAiModel.says("hello");
+        });
+    var key = client.post("/v1/keys", "{principal: 'service:gone', roles: [admin]}").json();
+    Client revoked = client.as(key.path("secret").asText());
+    awaitRunning(0);
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      try {
+        var first = threads.submit(() -> client.post(CHAT, request("first")));
+        Eventually.get("the first call is sent", prompts::size, it -> it == 1);
+        var second = threads.submit(() -> revoked.post(CHAT, request("second")));
+        awaitRunning(2);
+        client.send("DELETE", "/v1/keys/" + key.path("id").asText(), "").expect(204);
+        release.countDown();
+        first.get().expect(200);
+        assertThat(second.get().response().statusCode()).isIn(401, 403);
+      } finally {
+        release.countDown();
+      }
+    }
+    awaitRunning(0);
+    assertThat(prompts).containsExactly("first");
   }
 
   private void awaitRunning(int count) throws Exception {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -16,7 +17,23 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks which runs a repair retries, and when it stops. It waits for problems to appear. */
 @Tag("long")
 class RepairJourney {
-  @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
+  private static final LocalIssuer ISSUER = LocalIssuer.open();
+
+  @RegisterExtension
+  static final LiveGateway GATEWAY =
+      new LiveGateway(
+          """
+          signalbox.runtime.tokens.issuers = [{
+            issuer = "%s", tenant = default, audiences = [signalbox]
+            roles { claim = "/realm/groups", map { operators = admin } }
+          }]
+          """
+              .formatted(ISSUER.name()));
+
+  @AfterAll
+  static void close() {
+    ISSUER.close();
+  }
 
   private final Client client = GATEWAY.client();
 
@@ -150,6 +167,15 @@ class RepairJourney {
             () -> client.get(path).json().path("detail").asText(),
             it -> it.contains("was revoked"));
       }
+      String token = ISSUER.token("olga", "operators");
+      client.as(token).post(path, "{}").expect(202);
+      Eventually.get("one run is tried", () -> shop.received("/ship").size(), it -> it == 10);
+      client.post("/v1/revocations", "token: " + token).expect(201);
+      Eventually.get(
+          "it stops",
+          () -> client.get(path).json().path("detail").asText(),
+          it -> it.contains("was revoked"));
+
       client.post(path, "{}").expect(202);
       assertThat(client.send("DELETE", path, "").json().path("status").asText())
           .isEqualTo("stopped");

@@ -38,6 +38,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -84,6 +86,13 @@ final class HttpAuditor {
       Pattern.compile(
           "/v1/(expressions|policies/replay|.*/(check|try|simulate|preview|export|drain))");
 
+  /** Matches the routes whose every transaction that changes something commits the entry too. */
+  private static final Pattern COMMITS_ENTRY =
+      Pattern.compile(
+          "/v1/(agents|budgets|channels|grants|guardrails|hooks|model-routes|policies|price-lists"
+              + "|providers|reservations|roles|secrets|taint-rules|teams|tools|toolsets|audit/holds)/\\{name}"
+              + "|/v1/((me/)?keys|freezes|revocations|workflows|access-settings)(/.*)?|/scim/v2/.*");
+
   /** The most entries that describe one change. */
   private static final int MAX_PARTS = 50;
 
@@ -123,36 +132,67 @@ final class HttpAuditor {
 
   /** Serves a request, and records it with its changes if it is administrative. */
   CompletionStage<ApiResponse> recordChange(
-      ApiCall call, Supplier<CompletionStage<ApiResponse>> work) {
+      ApiCall call, Function<ApiCall, CompletionStage<ApiResponse>> work) {
     if (call.principal().isEmpty() || !isAdministrative(call.endpoint())) {
-      return work.get();
+      return work.apply(call);
     }
-    return Blocking.runOnVirtualThread(() -> serveChange(call, work));
+    return Blocking.runOnVirtualThread(
+        () ->
+            STORES_NOTHING.matcher(call.endpoint().pattern()).matches()
+                ? observe(call, work, notes -> notes.forEach(auditTrail::record))
+                : serveChange(call, work));
   }
 
-  /** A change may take several transactions and actors, so its entry is committed before them. */
-  private ApiResponse serveChange(ApiCall call, Supplier<CompletionStage<ApiResponse>> work) {
-    String why = "The request did not finish, so its change may or may not have been stored.";
+  /**
+   * A change commits a short entry, which gets its details when the request ends. Some changes take
+   * several transactions and actors, so a provisional entry precedes them all.
+   */
+  private ApiResponse serveChange(
+      ApiCall call, Function<ApiCall, CompletionStage<ApiResponse>> work) {
     String action = action(call.endpoint());
-    var failed = AuditNote.failed(call.tenant(), call.caller().id(), action, target(call), why);
-    AuditNote unfinished = withRemoteAddress(call, failed.with("outcome", "unknown"));
-    boolean stores = !STORES_NOTHING.matcher(call.endpoint().pattern()).matches();
+    AuditNote stored =
+        AuditNote.done(call.tenant(), call.caller().id(), action, target(call))
+            .with(
+                "changes",
+                "The change was stored, but its request did not finish, so its details are not known.");
     AuditTrail.PendingChange change =
-        stores ? auditTrail.beginChange(unfinished) : notes -> notes.forEach(auditTrail::record);
+        auditTrail.beginChange(
+            withRemoteAddress(call, unfinishedNote(call)), withRemoteAddress(call, stored));
     try {
-      return changes.observe(
-          call,
-          work,
-          (response, details) ->
-              change.finish(
-                  split(withRemoteAddress(call, administrationNote(call, response)), details)));
+      return observe(
+          call, it -> work.apply(it.withAttribute(ApiCall.CHANGE, change)), change::finish);
     } catch (RuntimeException e) {
-      boolean isRefused =
-          (e instanceof ProblemException || e instanceof RefusalException)
-              && ProblemMapper.toProblem(e).status() < 500;
-      change.finish(stores && !isRefused ? List.of(unfinished) : List.of());
+      if ((e instanceof ProblemException || e instanceof RefusalException)
+          && ProblemMapper.toProblem(e).status() < 500) {
+        change.finish(List.of());
+      } else {
+        change.abandon();
+      }
       throw e;
     }
+  }
+
+  private static AuditNote unfinishedNote(ApiCall call) {
+    boolean isKnown = COMMITS_ENTRY.matcher(call.endpoint().pattern()).matches();
+    String why =
+        isKnown
+            ? "The request did not finish, and its change was not stored. A change that is stored later gets its own entry."
+            : "The request did not finish, so its change may or may not have been stored.";
+    return AuditNote.failed(
+            call.tenant(), call.caller().id(), action(call.endpoint()), target(call), why)
+        .with("outcome", isKnown ? "unchanged" : "unknown");
+  }
+
+  private ApiResponse observe(
+      ApiCall call,
+      Function<ApiCall, CompletionStage<ApiResponse>> work,
+      Consumer<List<AuditNote>> record) {
+    return changes.observe(
+        call,
+        () -> work.apply(call),
+        (response, details) ->
+            record.accept(
+                split(withRemoteAddress(call, administrationNote(call, response)), details)));
   }
 
   /** An entry has room for few details, so a large change takes several numbered entries. */

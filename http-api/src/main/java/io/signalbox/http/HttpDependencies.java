@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -50,6 +51,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param models the models of the configured providers
  * @param externalResources the providers, secrets and roles that exist outside the catalog
  * @param journalLatency supplies the current latency of journal writes, also from memory
+ * @param areViewsBehind tells from memory whether new runs must be slowed down
  * @param unsafeStates the unsafe states of this node's settings and runtime
  */
 public record HttpDependencies(
@@ -73,6 +75,7 @@ public record HttpDependencies(
     ClusterUpgrade upgrade,
     ExternalResources externalResources,
     Supplier<Duration> journalLatency,
+    BooleanSupplier areViewsBehind,
     List<UnsafeState> unsafeStates) {
   /** Creates clients for the other modules that use the configured request timeout. */
   ModuleClients moduleClients(ActorSystem<?> system, HttpSettings settings) {

@@ -212,7 +212,11 @@ public final class HttpModule {
         new RequestRouter(endpoints, console::find),
         dependencies.moduleClients(system, settings),
         AdmissionController.start(
-            system, settings.admission(), settings.bodyBudget(), dependencies.journalLatency()));
+            system,
+            settings.admission(),
+            settings.bodyBudget(),
+            dependencies.journalLatency(),
+            dependencies.areViewsBehind()));
   }
 
   private CompletionStage<HttpResponse> handle(HttpRequest received) {

@@ -8,6 +8,7 @@ import io.signalbox.http.admission.AdmissionController.Kind;
 import io.signalbox.http.admission.AdmissionParty;
 import io.signalbox.http.admission.AnonymousUrgentLimiter;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
+import io.signalbox.http.admission.NewRunRequests;
 import io.signalbox.http.admission.OutageGate;
 import io.signalbox.http.browser.BrowserTokenGuard;
 import io.signalbox.http.browser.CorsPolicy;
@@ -32,6 +33,7 @@ import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.http.scim.ScimResponses;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.outage.DatabaseOutage;
@@ -121,7 +123,8 @@ final class RequestPipeline {
     modelRequests = LiveExchanges.of(system).requests();
     browserGuard = new BrowserTokenGuard(settings.browser());
     cors = new CorsPolicy(modules.access().browserTokens());
-    HttpEndpoint.Handler routed = call -> call.endpoint().handler().handle(call);
+    HttpEndpoint.Handler routed =
+        call -> call.withinChange(() -> call.endpoint().handler().handle(call));
     HttpEndpoint.Handler inlining = routed.thenJson(modules.blobInliner()::inline);
     maskedHandler = inlining.thenJson(new ContentMaskFilter(modules)::mask);
   }
@@ -210,7 +213,11 @@ final class RequestPipeline {
     }
     Principal caller = local.principal().get();
     AtomicBoolean isAnswered = new AtomicBoolean();
-    ApiCall known = routed.withPrincipal(caller).withAttribute(ANSWERED, isAnswered);
+    ApiCall known =
+        routed
+            .withPrincipal(caller)
+            .withAttribute(ANSWERED, isAnswered)
+            .withAttribute(ApiCall.CREDENTIAL, new SecretValue(local.credential()));
     ApiCall call = isModelCall ? outageAuthenticator.withGate(known, local.isRecalled()) : known;
     return watcher
         .watch(call.request(), local.credential(), caller, serve(call, isModelCall))
@@ -218,7 +225,11 @@ final class RequestPipeline {
   }
 
   private CompletionStage<HttpResponse> serve(ApiCall call, boolean isModelCall) {
-    Kind other = call.endpoint().method().equals("GET") ? Kind.READ : Kind.ORDINARY;
+    Kind write =
+        admission.slowsNewRuns() && NewRunRequests.matches(call.endpoint())
+            ? Kind.NEW_RUN
+            : Kind.ORDINARY;
+    Kind other = call.endpoint().method().equals("GET") ? Kind.READ : write;
     Kind ordinary = isModelCall && !needsRun(call) ? Kind.MODEL_CALL : other;
     CompletionStage<ApiResponse> response =
         switch (call.endpoint().urgency()) {
@@ -253,9 +264,13 @@ final class RequestPipeline {
               boolean isUrgent = urgency.test(body);
               HttpRequest strict = request.withEntity(request.entity().getContentType(), body);
               ApiCall read = call.withRequest(strict).withAttribute(Urgency.KEY, isUrgent);
+              boolean isSlowed =
+                  admission.slowsNewRuns()
+                      && new Urgency.ByBody(NewRunRequests::matches).test(body);
+              Kind ordinary = isSlowed ? Kind.NEW_RUN : Kind.ORDINARY;
               return admit(
                   read,
-                  isUrgent ? Kind.URGENT : Kind.ORDINARY,
+                  isUrgent ? Kind.URGENT : ordinary,
                   waited -> execute(read, reservation, waited));
             });
   }
@@ -288,7 +303,7 @@ final class RequestPipeline {
             call ->
                 call.principal().isEmpty() && Urgency.isUrgent(call.request())
                     ? anonymousUrgent.run(call.endpoint().pattern(), () -> callHandler(call))
-                    : auditor.recordChange(call, () -> callHandler(call)))
+                    : auditor.recordChange(call, this::callHandler))
         .whenComplete((_, failure) -> auditor.recordRejection(admitted, failure));
   }
 

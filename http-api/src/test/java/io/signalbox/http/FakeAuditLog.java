@@ -3,6 +3,7 @@ package io.signalbox.http;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.audit.GateCommand;
+import java.util.List;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -13,8 +14,18 @@ final class FakeAuditLog {
   static AuditTrail.Outbox outbox(FakeBackendState world) {
     return new AuditTrail.Outbox() {
       @Override
-      public AuditTrail.PendingChange begin(AuditNote ifUnfinished) {
-        return world.notes::addAll;
+      public AuditTrail.PendingChange begin(AuditNote ifUnfinished, AuditNote ifStored) {
+        return new AuditTrail.PendingChange() {
+          @Override
+          public void finish(List<AuditNote> notes) {
+            world.notes.addAll(notes);
+          }
+
+          @Override
+          public void abandon() {
+            world.notes.add(ifUnfinished);
+          }
+        };
       }
 
       @Override

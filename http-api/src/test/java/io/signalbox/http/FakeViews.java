@@ -178,7 +178,7 @@ record FakeViews(FakeBackendState world) implements Views {
 
   @Override
   public CompletionStage<Backlog> backlog() {
-    return completedStage(new Backlog(0, 0, Duration.ZERO));
+    return completedStage(new Backlog(0, 0, Duration.ZERO, 0, 0));
   }
 
   private static <T> Page<T> page(List<T> items, Optional<String> next) {

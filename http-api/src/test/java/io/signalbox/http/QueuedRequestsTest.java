@@ -104,6 +104,7 @@ class QueuedRequestsTest {
               measured.countDown();
               return Duration.ofSeconds(10);
             },
+            () -> false,
             List.of());
     int port = TestHttpServer.listen(settings, slow).port();
     measured.await();

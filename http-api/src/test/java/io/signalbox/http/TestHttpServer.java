@@ -131,6 +131,7 @@ final class TestHttpServer {
         new FinalizedUpgrade(),
         (_, _) -> Set.of(),
         () -> Duration.ZERO,
+        () -> false,
         List.of());
   }
 

@@ -43,6 +43,10 @@ public final class NodeMetrics {
               "Age of the first journal row that the views have not processed yet",
               MeasurementUnit.time().seconds())
           .withoutTags();
+  private static final Gauge SLOWDOWN =
+      Kamon.gauge(
+              "signalbox.views.slowdown", "1 while new runs are slowed down because the views lag")
+          .withoutTags();
   private static final Gauge UNSETTLED =
       Kamon.gauge(
               "signalbox.runs.unsettled",
@@ -122,6 +126,11 @@ public final class NodeMetrics {
     var _ = VIEW_AGE.update(age.toMillis() / 1e3);
     var _ = UNSETTLED.update((double) unsettled);
     var _ = VIEW_LAG.update((double) rows);
+  }
+
+  /** Records whether new runs are slowed down. */
+  public static void recordSlowdown(boolean isActive) {
+    var _ = SLOWDOWN.update(isActive ? 1 : 0);
   }
 
   private static void watch(Metric.Gauge metric, DoubleSupplier value) {

@@ -13,6 +13,7 @@ import io.signalbox.runtime.access.PersonTable;
 import io.signalbox.runtime.access.ScimPrincipals;
 import io.signalbox.runtime.access.ScimTable;
 import io.signalbox.runtime.oidc.OidcIssuer;
+import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.scim.ScimResource.Kind;
@@ -143,7 +144,7 @@ final class ScimStore {
       return database.callOrRefuse(
           connection -> {
             ScimTable.lock(connection, tenant, false);
-            return work.execute(connection);
+            return AuditOutbox.currentEntry().addTo(work).execute(connection);
           });
     } finally {
       lock.unlock();

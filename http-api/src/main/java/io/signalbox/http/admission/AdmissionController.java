@@ -41,7 +41,7 @@ import scala.concurrent.ExecutionContext;
  * node, and a request that waits for a model or a person does not count.
  *
  * <p>Where the settings ask for idle processors or a faster journal, an {@link AdmissionRate} holds
- * requests back further.
+ * requests back further. Another one holds back only new runs while the views are behind.
  */
 public final class AdmissionController {
   private static final Duration TICK = Duration.ofMillis(10);
@@ -68,6 +68,9 @@ public final class AdmissionController {
   private static final int IDLE_WINDOWS = 100;
 
   private static final int WINDOWS_BETWEEN_GCS = 50;
+  private static final String SLOWED =
+      "New runs are slowed down, because the gateway's lists and notifications are behind its journal (signalbox.http.admission.view-lag). Retry later.";
+
   private static final Duration LOW_MEMORY_RETRY_AFTER = Duration.ofSeconds(5);
   private static final CompletionStage<Duration> AT_ONCE =
       CompletableFuture.completedStage(Duration.ZERO);
@@ -85,17 +88,20 @@ public final class AdmissionController {
   private final Executor dispatcher;
   private final Executor callThreads;
   private final Supplier<Duration> journalLatency;
+  private final BooleanSupplier viewsBehind;
   private final BooleanSupplier heapFull;
   private final LongSupplier nanoTime;
   private final DoubleSupplier cpuLoad = new CpuLoadMonitor();
   private final FairShareQueues queues;
   private final AtomicLong timerTicks = new AtomicLong();
   private volatile boolean isIdle;
+  private volatile boolean slowsNewRuns;
 
   // All fields below are guarded by the lock of {@code queues}.
   private final long[] delays = new long[TICKS_PER_WINDOW];
   private final RateLimit processors = new RateLimit();
   private final RateLimit journal = new RateLimit();
+  private final RateLimit newRuns = new RateLimit();
   private final Deque<DelayedRefusal> delayedRefusals = new ArrayDeque<>();
   private double refusalPermits = REFUSALS_PER_SECOND / 2.0;
   private int roundPermits = ROUND_SIZE;
@@ -116,6 +122,8 @@ public final class AdmissionController {
     MODEL_CALL,
     /** It only reads, like most of the console's requests. */
     READ,
+    /** It starts a run while {@link #slowsNewRuns} holds. */
+    NEW_RUN,
     ORDINARY
   }
 
@@ -141,9 +149,9 @@ public final class AdmissionController {
     AdmissionRate rate = AdmissionRate.UNLIMITED;
     double permits;
 
-    void adjust(boolean isLate, double load) {
+    void adjust(boolean isLate, double load, int minRate) {
       var window = new AdmissionRate.Window(isLate, load, perSecond, queues.waiting() > 0);
-      rate = rate.adjust(window, settings.baseRate());
+      rate = rate.adjust(window, minRate);
     }
 
     /** A request that starts without a permit leaves a debt. */
@@ -158,6 +166,7 @@ public final class AdmissionController {
       Executor dispatcher,
       Executor callThreads,
       Supplier<Duration> journalLatency,
+      BooleanSupplier viewsBehind,
       BooleanSupplier heapFull,
       LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
@@ -166,6 +175,7 @@ public final class AdmissionController {
     this.dispatcher = dispatcher;
     this.callThreads = callThreads;
     this.journalLatency = journalLatency;
+    this.viewsBehind = viewsBehind;
     this.heapFull = heapFull;
     this.queues = new FairShareQueues(settings.burst(), settings.maxQueued(), maxQueuedBytes);
   }
@@ -180,7 +190,8 @@ public final class AdmissionController {
       ActorSystem<?> system,
       AdmissionSettings settings,
       long maxQueuedBytes,
-      Supplier<Duration> journalLatency) {
+      Supplier<Duration> journalLatency,
+      BooleanSupplier viewsBehind) {
     ExecutionContext dispatcher = system.executionContext();
     AdmissionController admission =
         new AdmissionController(
@@ -189,6 +200,7 @@ public final class AdmissionController {
             dispatcher::execute,
             Thread::startVirtualThread,
             journalLatency,
+            viewsBehind,
             new HeapPressureMonitor(settings.heap()),
             System::nanoTime);
     // The timer's own thread submits the task, so the measured time is the wait for a dispatcher
@@ -212,6 +224,11 @@ public final class AdmissionController {
     return admission;
   }
 
+  /** Returns whether requests that start a run must be told from the others. It takes no lock. */
+  public boolean slowsNewRuns() {
+    return slowsNewRuns;
+  }
+
   /**
    * Completes when the party's request may start, with the time that it has waited. It fails with a
    * {@link NotAdmittedException} if the request is refused.
@@ -227,11 +244,12 @@ public final class AdmissionController {
       if (heapFullWindows > 0) {
         return refuse("The gateway is short of memory. Retry later.", LOW_MEMORY_RETRY_AFTER);
       }
-      if (!mayStart(kind) && !team.takePermit()) {
+      if (!mayStart(kind) && (isSlowed(kind) || !team.takePermit())) {
         long now = nanoTime.getAsLong();
         long timeout = timeoutNanos(kind);
         // A pause distorts the pace, so no queue is expected to move slower than the base rate.
-        long longest = TimeUnit.SECONDS.toNanos(queues.waiting()) / settings.baseRate();
+        int lowestRate = isSlowed(kind) ? settings.slowedRate() : settings.baseRate();
+        long longest = TimeUnit.SECONDS.toNanos(queues.waiting()) / lowestRate;
         long wait = Math.min(longest, team.predictWaitNanos(kind, now, timeout / 10));
         long bytes = Math.min(bodyBytes, READ_AHEAD_BYTES);
         if (wait <= timeout && team.hasRoom(bytes)) {
@@ -239,7 +257,7 @@ public final class AdmissionController {
         }
         if (mayRefuse(kind, team.longestWaitNanos(now))) {
           return refuse(
-              "Too many requests are waiting for admission. Retry later.",
+              isSlowed(kind) ? SLOWED : "Too many requests are waiting for admission. Retry later.",
               Duration.ofSeconds(Math.clamp(TimeUnit.NANOSECONDS.toSeconds(wait), 1, 60)));
         }
       }
@@ -266,7 +284,14 @@ public final class AdmissionController {
    * tolerated delay, one that cannot wait starts instead, unless it is a model call.
    */
   private boolean mayRefuse(Kind kind, long waitedNanos) {
-    return kind == Kind.MODEL_CALL || isLimited() || waitedNanos > toleratedDelay().toNanos();
+    return kind == Kind.MODEL_CALL
+        || isLimited()
+        || isSlowed(kind)
+        || waitedNanos > toleratedDelay().toNanos();
+  }
+
+  private boolean isSlowed(Kind kind) {
+    return kind == Kind.NEW_RUN && slowsNewRuns;
   }
 
   private boolean isLimited() {
@@ -281,6 +306,7 @@ public final class AdmissionController {
 
   private boolean mayStart(Kind kind) {
     return hasProcessor()
+        && (!isSlowed(kind) || newRuns.permits >= 1)
         && (kind == Kind.MODEL_CALL || journal.rate.isUnlimited() || journal.permits >= 1);
   }
 
@@ -294,6 +320,9 @@ public final class AdmissionController {
     processors.charge();
     if (kind != Kind.MODEL_CALL) {
       journal.charge();
+    }
+    if (isSlowed(kind)) {
+      newRuns.charge();
     }
   }
 
@@ -358,12 +387,14 @@ public final class AdmissionController {
       lastTickNanos = now;
       processors.permits += seconds * assured(processors.rate.perSecond());
       journal.permits += seconds * assured(journal.rate.perSecond());
+      newRuns.permits += seconds * assured(newRuns.rate.perSecond());
       queues.refill(
           seconds * assured(Math.min(processors.rate.perSecond(), journal.rate.perSecond())));
       release(now);
-      // Only teams save permits for later.
+      // Only teams save permits for later, and new runs, of which a few at once do no harm.
       processors.permits = Math.min(1, processors.permits);
       journal.permits = Math.min(1, journal.permits);
+      newRuns.permits = Math.min(settings.burst(), newRuns.permits);
       queues
           .removeExpired(it -> now - it.sinceNanos() > timeoutNanos(it.kind()))
           .forEach(it -> expire(it, now));
@@ -377,7 +408,10 @@ public final class AdmissionController {
   private void expire(Waiter waiter, long nowNanos) {
     if (mayRefuse(waiter.kind(), nowNanos - waiter.sinceNanos())) {
       var busy =
-          new NotAdmittedException("The gateway is busy. Retry later.", Duration.ofSeconds(1));
+          isSlowed(waiter.kind())
+              ? new NotAdmittedException(SLOWED, settings.queueTimeout())
+              : new NotAdmittedException(
+                  "The gateway is busy. Retry later.", Duration.ofSeconds(1));
       dispatcher.execute(() -> waiter.turn().completeExceptionally(busy));
     } else {
       resume(waiter, nowNanos);
@@ -407,12 +441,17 @@ public final class AdmissionController {
     admitted = 0;
     double busy = cpuLoad.getAsDouble() / settings.targetCpu();
     processors.adjust(
-        medianDelay() > toleratedDelay().toNanos(), queues.isDemandUneven() ? busy : 0);
-    journal.adjust(journalLatency.get().compareTo(settings.journalDelay()) > 0, 0);
+        medianDelay() > toleratedDelay().toNanos(),
+        queues.isDemandUneven() ? busy : 0,
+        settings.baseRate());
+    journal.adjust(
+        journalLatency.get().compareTo(settings.journalDelay()) > 0, 0, settings.baseRate());
+    newRuns.adjust(viewsBehind.getAsBoolean(), 0, settings.slowedRate());
+    slowsNewRuns = !newRuns.rate.isUnlimited();
     WAITING.withoutTags().update(queues.waiting());
     queues.decay(IDLE_WINDOWS);
     checkMemory();
-    isIdle = queues.tenants() == 0 && !isLimited() && heapFullWindows == 0;
+    isIdle = queues.tenants() == 0 && !isLimited() && !slowsNewRuns && heapFullWindows == 0;
   }
 
   private void checkMemory() {

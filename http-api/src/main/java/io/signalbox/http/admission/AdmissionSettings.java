@@ -13,6 +13,7 @@ import java.util.Optional;
  *
  * @param delay the tolerated dispatcher delay while several tenants are active
  * @param singleTenantDelay the tolerated dispatcher delay while one tenant is active
+ * @param viewLag the lag of the views beyond which new runs are slowed down
  * @param targetCpu the fraction of CPU that may be used while tenants' demand is uneven
  * @param minRate the number of requests per second that are admitted even while work piles up
  * @param burst the number of requests that a team may start at once after an idle period
@@ -25,6 +26,7 @@ public record AdmissionSettings(
     Duration delay,
     Duration singleTenantDelay,
     Duration journalDelay,
+    Duration viewLag,
     double targetCpu,
     Optional<Integer> minRate,
     int burst,
@@ -35,10 +37,12 @@ public record AdmissionSettings(
     Optional<Duration> modelQueueTimeout) {
 
   private static final int DEFAULT_BASE_RATE = 100;
+  private static final int DEFAULT_SLOWED_RATE = 5;
 
   public AdmissionSettings {
     Duration ofModels = modelQueueTimeout.orElse(queueTimeout);
-    for (Duration it : List.of(delay, singleTenantDelay, journalDelay, queueTimeout, ofModels)) {
+    for (Duration it :
+        List.of(delay, singleTenantDelay, journalDelay, viewLag, queueTimeout, ofModels)) {
       require(it.isPositive(), "every duration must be positive");
     }
     require(
@@ -60,6 +64,11 @@ public record AdmissionSettings(
   /** Returns the requests per second below which no limit on the rate falls. */
   int baseRate() {
     return minRate.orElse(DEFAULT_BASE_RATE);
+  }
+
+  /** Returns the new runs per second that start however far the views are behind. */
+  int slowedRate() {
+    return minRate.orElse(DEFAULT_SLOWED_RATE);
   }
 
   private static void require(boolean condition, String message) {

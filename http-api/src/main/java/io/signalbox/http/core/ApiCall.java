@@ -7,6 +7,8 @@ import io.signalbox.protocol.access.BrowserGrant;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.trace.SpanId;
 import java.net.InetAddress;
@@ -44,6 +46,14 @@ public record ApiCall(
 
   /** Whether an earlier request with the same Idempotency-Key may have taken effect. */
   public static final AttributeKey<Boolean> RETRY = AttributeKey.create("retry", Boolean.class);
+
+  /** The attribute that holds the {@link #credential}. */
+  public static final AttributeKey<SecretValue> CREDENTIAL =
+      AttributeKey.create("credential", SecretValue.class);
+
+  /** The change that an administrative request makes. */
+  public static final AttributeKey<AuditTrail.PendingChange> CHANGE =
+      AttributeKey.create("change", AuditTrail.PendingChange.class);
 
   public ApiCall {
     path = Map.copyOf(path);
@@ -272,6 +282,19 @@ public record ApiCall(
     HttpRequest bare = HttpRequest.create().addAttribute(ContentReadings.KEY, readings());
     return new ApiCall(
         bare, endpoint, path, principal, ByteString.emptyByteString(), Optional.empty());
+  }
+
+  /** Returns the key, token or session with which the caller was authenticated. */
+  public Optional<SecretValue> credential() {
+    return request.getAttribute(CREDENTIAL);
+  }
+
+  /** Runs a handler on this thread, so that its change commits with the request's audit entry. */
+  public <T> T withinChange(Supplier<T> handler) {
+    Optional<AuditTrail.PendingChange> change = request.getAttribute(CHANGE);
+    return change.isEmpty()
+        ? handler.get()
+        : ScopedValue.where(AuditTrail.CURRENT_CHANGE, change.get()).call(handler::get);
   }
 
   public ApiCall withoutIdempotencySeed() {

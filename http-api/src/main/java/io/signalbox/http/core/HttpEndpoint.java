@@ -84,7 +84,7 @@ public record HttpEndpoint(
         Blocking.runOnVirtualThread(
             () -> {
               try (var _ = Traces.enter(call.request().getAttribute(ApiCall.SPAN))) {
-                return function.apply(call);
+                return call.withinChange(() -> function.apply(call));
               }
             });
   }

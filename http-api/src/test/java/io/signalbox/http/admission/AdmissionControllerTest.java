@@ -27,6 +27,7 @@ class AdmissionControllerTest {
   private final Queue<Runnable> markers = new ArrayDeque<>();
   private long nanos;
   private boolean isHeapFull;
+  private boolean areViewsBehind;
   private Duration threadDelay = Duration.ZERO;
   private Duration journalDelay = Duration.ZERO;
   private long bodyBytes;
@@ -170,6 +171,35 @@ class AdmissionControllerTest {
   }
 
   @Test
+  void laggingViewsSlowDownOnlyNewRunsAndOnlyUntilTheyCatchUp() {
+    admission = create("min-rate = 5");
+    assertThat(startsWithoutLimit("acme", Kind.NEW_RUN)).isTrue();
+    areViewsBehind = true;
+    pass(5_000);
+
+    List<Future<?>> runs = send("acme", Kind.NEW_RUN, 200);
+    for (Kind kind : List.of(Kind.ORDINARY, Kind.READ, Kind.MODEL_CALL, Kind.URGENT)) {
+      assertThat(startsWithoutLimit("acme", kind)).isTrue();
+    }
+    assertThat(count(runs, State.FAILED)).isZero();
+    passWithFreeProcessors(10_000);
+    assertThat(count(runs, State.SUCCESS)).isBetween(50, 65);
+    assertThat(retryAfter(runs.getLast())).isEqualTo("10");
+    assertThat(runs.getLast().exceptionNow()).hasMessageContaining("New runs are slowed down");
+
+    areViewsBehind = false;
+    passWithFreeProcessors(5_200);
+    assertThat(admission.slowsNewRuns()).isFalse();
+  }
+
+  private void passWithFreeProcessors(int millis) {
+    for (int i = 0; i < millis; i += 10) {
+      pass(10);
+      endRound();
+    }
+  }
+
+  @Test
   void aFullQueueRefusesOnlyItsOwnTeam() {
     admission = create("max-queued = 5");
     assertThat(count(crowd("acme/flood", Kind.MODEL_CALL, 6), State.RUNNING)).isEqualTo(5);
@@ -289,6 +319,7 @@ class AdmissionControllerTest {
         Runnable::run,
         markers::add,
         () -> journalDelay,
+        () -> areViewsBehind,
         () -> isHeapFull,
         () -> nanos);
   }

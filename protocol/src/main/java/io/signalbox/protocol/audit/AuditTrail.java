@@ -21,21 +21,26 @@ public final class AuditTrail implements Extension {
         }
       };
 
+  /** The change that this thread's request makes, if it is an administrative one. */
+  public static final ScopedValue<PendingChange> CURRENT_CHANGE = ScopedValue.newInstance();
+
   private final ClusterSharding sharding;
   private volatile Optional<Outbox> outbox = Optional.empty();
 
   /** Stores entries in the database until the journal has them. Its methods block. */
   public interface Outbox {
-    PendingChange begin(AuditNote ifUnfinished);
+    PendingChange begin(AuditNote ifUnfinished, AuditNote ifStored);
 
     void add(AuditNote note);
   }
 
   /** A change that has a provisional entry. */
-  @FunctionalInterface
   public interface PendingChange {
     /** Replaces the provisional entry, with none if nothing was changed. This method blocks. */
     void finish(List<AuditNote> notes);
+
+    /** Gives the log the entry that was committed last, after a failure. This method blocks. */
+    void abandon();
   }
 
   private AuditTrail(ClusterSharding sharding) {
@@ -52,11 +57,12 @@ public final class AuditTrail implements Extension {
   }
 
   /**
-   * Commits an entry before a change is made, and throws if it cannot. The log gets this entry
-   * unless the change is finished. This method blocks.
+   * Commits an entry before a change is made, and throws if it cannot. The transaction that stores
+   * the change replaces it with {@code ifStored}. The log gets the one that remains, unless the
+   * change is finished. This method blocks.
    */
-  public PendingChange beginChange(AuditNote ifUnfinished) {
-    return outbox.orElseThrow().begin(ifUnfinished);
+  public PendingChange beginChange(AuditNote ifUnfinished, AuditNote ifStored) {
+    return outbox.orElseThrow().begin(ifUnfinished, ifStored);
   }
 
   /** Records a change that has been made, even if no runtime node is up. This method blocks. */

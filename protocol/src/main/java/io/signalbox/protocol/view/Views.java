@@ -220,8 +220,10 @@ public interface Views {
    * @param rows the journal rows that the views have not processed
    * @param unsettled the runs that wait for a person to resolve an unknown outcome
    * @param age the age of the first of those rows, or zero
+   * @param read the transaction of the last row that the views have processed
+   * @param written the transaction of the newest row; both are 0 if an older node has reported
    */
-  record Backlog(long rows, long unsettled, Duration age) {}
+  record Backlog(long rows, long unsettled, Duration age, long read, long written) {}
 
   /**
    * A changed item.

@@ -14,6 +14,8 @@ import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.runtime.oidc.OidcAuthenticator;
 import io.signalbox.runtime.oidc.TokenIdentity;
+import io.signalbox.runtime.storage.AuditOutbox;
+import io.signalbox.runtime.storage.AuditOutbox.ChangeEntry;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.PageCursor;
 import java.security.SecureRandom;
@@ -42,23 +44,26 @@ record JdbcCredentialStore(
     implements CredentialStore {
   @Override
   public CompletionStage<ApiKey.Issued> createKey(String tenant, ApiKey.Request request) {
-    return limiter.call(connection -> create(connection, tenant, request));
+    return limiter.call(AuditOutbox.currentEntry().addTo(it -> create(it, tenant, request)));
   }
 
   @Override
   public CompletionStage<ApiKey> importKey(
       String tenant, ApiKey.Request request, String secretHash) {
     return limiter.call(
-        connection -> {
-          ApiKey key = newKey(connection, tenant, request, GeneratedApiKey.generate(random).id());
-          if (ApiKeyTable.insert(connection, tenant, key, secretHash)) {
-            return key;
-          }
-          String taken =
-              "A key with this secret exists or has been revoked. Create a new key instead.";
-          return ApiKeyTable.giveToPerson(connection, tenant, key, secretHash)
-              .orElseThrow(() -> RefusalException.conflict(taken));
-        });
+        AuditOutbox.currentEntry()
+            .addTo(
+                connection -> {
+                  ApiKey key =
+                      newKey(connection, tenant, request, GeneratedApiKey.generate(random).id());
+                  if (ApiKeyTable.insert(connection, tenant, key, secretHash)) {
+                    return key;
+                  }
+                  String taken =
+                      "A key with this secret exists or has been revoked. Create a new key instead.";
+                  return ApiKeyTable.giveToPerson(connection, tenant, key, secretHash)
+                      .orElseThrow(() -> RefusalException.conflict(taken));
+                }));
   }
 
   private ApiKey.Issued create(Connection connection, String tenant, ApiKey.Request request)
@@ -110,6 +115,7 @@ record JdbcCredentialStore(
   public CompletionStage<ApiKey.Issued> rotateKey(
       String tenant, String id, Duration overlap, boolean byOperator, Optional<String> issuedBy) {
     return revoke(
+        AuditOutbox.currentEntry(),
         connection -> {
           ApiKey old =
               ApiKeyTable.findForUpdate(connection, tenant, id).orElseThrow(() -> keyNotFound(id));
@@ -145,6 +151,7 @@ record JdbcCredentialStore(
   @Override
   public CompletionStage<?> revokeKey(String tenant, String id) {
     return revoke(
+        AuditOutbox.currentEntry(),
         connection -> {
           if (!ApiKeyTable.revoke(connection, tenant, id)) {
             throw keyNotFound(id);
@@ -157,6 +164,7 @@ record JdbcCredentialStore(
   @Override
   public CompletionStage<Revocation> revokeToken(
       String tenant, String token, String by, String reason) {
+    ChangeEntry entry = AuditOutbox.currentEntry();
     return limiter
         .call(connection -> ClientGrantTable.findToRevoke(connection, token))
         .thenCompose(
@@ -164,12 +172,12 @@ record JdbcCredentialStore(
                 grant
                     .filter(it -> it.tenant().equals(tenant))
                     .map(it -> new Revocation(it.id(), now(), by, reason))
-                    .map(it -> store(tenant, it, Optional.of(now())))
-                    .orElseGet(() -> revokeIssuerToken(tenant, token, by, reason)));
+                    .map(it -> store(entry, tenant, it, Optional.of(now())))
+                    .orElseGet(() -> revokeIssuerToken(entry, tenant, token, by, reason)));
   }
 
   private CompletionStage<Revocation> revokeIssuerToken(
-      String tenant, String token, String by, String reason) {
+      ChangeEntry entry, String tenant, String token, String by, String reason) {
     CompletionStage<AuthenticationResult> verified =
         tokens.looksLikeToken(token)
             ? limiter.withTimeout(tokens.authenticate(token))
@@ -183,20 +191,25 @@ record JdbcCredentialStore(
           }
           TokenIdentity identity = TokenIdentity.of(token);
           return store(
-              tenant, new Revocation(identity.subject(), now(), by, reason), identity.expires());
+              entry,
+              tenant,
+              new Revocation(identity.subject(), now(), by, reason),
+              identity.expires());
         });
   }
 
   @Override
   public CompletionStage<Revocation> revokeTokensOf(
       String tenant, String principal, String by, String reason) {
+    ChangeEntry entry = AuditOutbox.currentEntry();
     return limiter
         .call(it -> PersonTable.spellingOf(it, tenant, principal))
-        .thenCompose(id -> store(tenant, new Revocation(id, now(), by, reason), Optional.empty()));
+        .thenCompose(
+            id -> store(entry, tenant, new Revocation(id, now(), by, reason), Optional.empty()));
   }
 
   private CompletionStage<Revocation> store(
-      String tenant, Revocation revocation, Optional<Instant> expires) {
+      ChangeEntry entry, String tenant, Revocation revocation, Optional<Instant> expires) {
     Database.Work<Revocation> insert =
         connection -> {
           TokenRevocationTable.insert(connection, tenant, revocation, expires);
@@ -204,6 +217,7 @@ record JdbcCredentialStore(
           return revocation;
         };
     return revoke(
+        entry,
         connection -> {
           insert.execute(connection);
           database.serverChanges().repeatAfterChange(insert);
@@ -220,8 +234,8 @@ record JdbcCredentialStore(
             RefusalException.invalidField("/cursor", "is not a cursor of this list"));
   }
 
-  private <T> CompletionStage<T> revoke(Database.Work<T> work) {
-    return limiter.revoke(() -> cache.clearAfter(database.call(work)));
+  private <T> CompletionStage<T> revoke(ChangeEntry entry, Database.Work<T> work) {
+    return limiter.revoke(() -> cache.clearAfter(database.call(entry.addTo(work))));
   }
 
   private Instant now() {

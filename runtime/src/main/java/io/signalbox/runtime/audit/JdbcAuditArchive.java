@@ -13,6 +13,7 @@ import io.signalbox.protocol.audit.ErasureRequest;
 import io.signalbox.runtime.audit.ChainVerifier.Violation;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.history.RunJournalReader;
+import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.UnreadableEntityTable;
@@ -261,12 +262,14 @@ public record JdbcAuditArchive(
       String reason,
       String by) {
     return database.call(
-        connection -> LegalHoldTable.put(connection, tenant, name, namespace, run, reason, by));
+        AuditOutbox.currentEntry()
+            .addTo(it -> LegalHoldTable.put(it, tenant, name, namespace, run, reason, by)));
   }
 
   @Override
   public CompletionStage<Boolean> releaseHold(String tenant, String name) {
-    return database.call(connection -> LegalHoldTable.remove(connection, tenant, name));
+    return database.call(
+        AuditOutbox.currentEntry().addTo(it -> LegalHoldTable.remove(it, tenant, name)));
   }
 
   @Override

@@ -42,6 +42,7 @@ import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.definition.ToolDigests;
 import io.signalbox.runtime.policy.condition.CompiledPolicy;
 import io.signalbox.runtime.policy.condition.LookupRule;
+import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Database.Work;
 import io.signalbox.runtime.storage.OwnerTable;
@@ -169,12 +170,13 @@ record CatalogClient(
 
   private CompletionStage<CatalogOperation> begin() {
     Database database = mode instanceof Trial ? node.database.withoutCommits() : node.database;
+    AuditOutbox.ChangeEntry entry = AuditOutbox.currentEntry();
     if (caller.isEmpty()) {
-      return completedStage(new CatalogOperation(node, database, Optional.empty()));
+      return completedStage(new CatalogOperation(node, database, Optional.empty(), entry));
     }
     return node.ownersAfterAdoption(caller.get().tenant(), caller)
         .thenApply(owners -> Optional.of(new OwnerGuard(caller.get(), owners)))
-        .thenApply(guard -> new CatalogOperation(node, database, guard));
+        .thenApply(guard -> new CatalogOperation(node, database, guard, entry));
   }
 
   @Override
@@ -449,7 +451,7 @@ record CatalogClient(
 
   @Override
   public CompletionStage<?> claim(ResourceId id) {
-    return run(it -> it.change(caller.orElseThrow().tenant(), id, _ -> id));
+    return run(it -> it.withoutEntry().change(caller.orElseThrow().tenant(), id, _ -> id));
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.CatalogPropagation;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Database.Work;
@@ -19,8 +20,17 @@ import java.util.concurrent.CompletionStage;
  *
  * @param database rolls every transaction back in a trial
  * @param guard present if the request is made for a caller
+ * @param entry the audit entry that each change commits
  */
-record CatalogOperation(NodeCatalog node, Database database, Optional<OwnerGuard> guard) {
+record CatalogOperation(
+    NodeCatalog node,
+    Database database,
+    Optional<OwnerGuard> guard,
+    AuditOutbox.ChangeEntry entry) {
+  /** Returns the operation for a step that only prepares the request's change. */
+  CatalogOperation withoutEntry() {
+    return new CatalogOperation(node, database, guard, AuditOutbox.ChangeEntry.NONE);
+  }
 
   /** Returns whether a definition does not exist for the caller. */
   boolean hides(ResourceId id) {
@@ -55,13 +65,15 @@ record CatalogOperation(NodeCatalog node, Database database, Optional<OwnerGuard
   <T> T change(String tenant, Work<T> work) {
     T result =
         transaction(
-            connection -> {
-              T done = work.execute(connection);
-              if (guard.isPresent() && done instanceof Catalog.Saved saved) {
-                CredentialUseTable.recordAuthor(connection, guard.get().caller(), saved.resource());
-              }
-              return done;
-            });
+            entry.addTo(
+                connection -> {
+                  T done = work.execute(connection);
+                  if (guard.isPresent() && done instanceof Catalog.Saved saved) {
+                    CredentialUseTable.recordAuthor(
+                        connection, guard.get().caller(), saved.resource());
+                  }
+                  return done;
+                }));
     if (database.commits()) {
       // If this read fails, the change is still stored and the next refresh finds it.
       CompletionStage<T> read = node.catalogs.read(tenant).handle((_, _) -> result);

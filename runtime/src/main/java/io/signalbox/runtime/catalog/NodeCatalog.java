@@ -36,6 +36,7 @@ import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.DatabaseFailureMessage;
 import io.signalbox.runtime.storage.OwnerTable;
@@ -225,7 +226,7 @@ public final class NodeCatalog {
   }
 
   private void adopt(String tenant, Map<ResourceId, Ownership> adopted) {
-    new CatalogOperation(this, database, Optional.empty())
+    new CatalogOperation(this, database, Optional.empty(), AuditOutbox.ChangeEntry.NONE)
         .change(tenant, it -> DefinitionAdoption.store(it, tenant, adopted));
   }
 

@@ -28,6 +28,16 @@ public record TokenIdentity(String subject, Optional<Instant> issuedAt, Optional
     }
   }
 
+  /** Returns the subject under which the credential can be revoked, if it is an issuer's token. */
+  public static Optional<String> findSubject(String credential) {
+    try {
+      var _ = SignedJWT.parse(credential);
+      return Optional.of(of(credential).subject());
+    } catch (ParseException | IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
   /** Returns the claims of a token that has been verified. */
   public static JsonNode claimsOf(String bearer) {
     try {

@@ -31,6 +31,12 @@ public record AuditOutbox(Database database, AuditTrail trail, String node)
   private static final String INSERT =
       "insert into audit_outbox (id, notes, node, due_at) values (?, ?, ?, now() + make_interval(secs => ?))";
   private static final String DELETE = "delete from audit_outbox where id = ?";
+  private static final String PUT =
+      "with replaced as ("
+          + DELETE
+          + ") "
+          + INSERT
+          + " on conflict (id) do update set notes = excluded.notes, due_at = excluded.due_at";
   private static final String DUE =
       "select id from audit_outbox where due_at <= now() or not node_lives(node)";
   private static final String CLAIM =
@@ -54,6 +60,27 @@ public record AuditOutbox(Database database, AuditTrail trail, String node)
     Sql.update(transaction, INSERT, row.id(), Json.tree(row.notes()).toString(), "", 0L);
   }
 
+  /** Adds an administrative request's entry to the transaction that stores its change. */
+  public interface ChangeEntry {
+    /** Adds nothing. */
+    ChangeEntry NONE = new ChangeEntry() {};
+
+    /** Returns work that commits the entry if and only if it commits its own change. */
+    default <T> Database.Work<T> addTo(Database.Work<T> change) {
+      return change;
+    }
+  }
+
+  /**
+   * Returns the entry of the request that this thread serves. Call it before leaving the thread.
+   */
+  public static ChangeEntry currentEntry() {
+    return AuditTrail.CURRENT_CHANGE.isBound()
+            && AuditTrail.CURRENT_CHANGE.get() instanceof Change it
+        ? it
+        : ChangeEntry.NONE;
+  }
+
   /** Starts to deliver the entries that their own node has not delivered. */
   public void start(BackgroundLoops loops) {
     database
@@ -63,10 +90,10 @@ public record AuditOutbox(Database database, AuditTrail trail, String node)
   }
 
   @Override
-  public AuditTrail.PendingChange begin(AuditNote ifUnfinished) {
+  public AuditTrail.PendingChange begin(AuditNote ifUnfinished, AuditNote ifStored) {
     Row provisional = new Row(List.of(ifUnfinished));
-    insert(provisional, LONGEST_CHANGE, "");
-    return notes -> replace(provisional.id(), new Row(notes));
+    database.callOrRefuse(it -> put(it, provisional, LONGEST_CHANGE, ""));
+    return new Change(this, provisional.id(), new Row(List.of(ifStored)));
   }
 
   @Override
@@ -75,20 +102,23 @@ public record AuditOutbox(Database database, AuditTrail trail, String node)
   }
 
   private void replace(String replacedId, Row row) {
-    try {
-      insert(row, TIMEOUT, replacedId);
-    } catch (RuntimeException e) {
-      // The change has been made, so its request must not fail. Its provisional entry remains.
-      log.warn("The outcome of a change could not be stored for the audit log: {}", e.toString());
-    }
+    storeOutcome(it -> put(it, row, TIMEOUT, replacedId));
     deliver(row);
   }
 
-  private void insert(Row row, Duration delay, String replacedId) {
-    String sql = "with replaced as (" + DELETE + ") " + INSERT;
+  private void storeOutcome(Database.Work<Integer> work) {
+    try {
+      database.callOrRefuse(work);
+    } catch (RuntimeException e) {
+      // The request has its result, which must not change. Its earlier entry remains.
+      log.warn("The outcome of a change could not be stored for the audit log: {}", e.toString());
+    }
+  }
+
+  private int put(Connection connection, Row row, Duration delay, String replacedId)
+      throws SQLException {
     String notes = Json.tree(row.notes()).toString();
-    database.callOrRefuse(
-        it -> Sql.update(it, sql, replacedId, row.id(), notes, node, delay.toSeconds()));
+    return Sql.update(connection, PUT, replacedId, row.id(), notes, node, delay.toSeconds());
   }
 
   private void deliverDue() throws SQLException {
@@ -122,5 +152,48 @@ public record AuditOutbox(Database database, AuditTrail trail, String node)
     }
     var _ =
         written.thenCompose(all -> database.call(it -> all ? Sql.update(it, DELETE, row.id()) : 0));
+  }
+
+  /**
+   * A change in progress. The entry with its details has the id of the one that was committed with
+   * it, so the log gets only one of them.
+   */
+  private static final class Change implements AuditTrail.PendingChange, ChangeEntry {
+    private final AuditOutbox outbox;
+    private final String provisionalId;
+    private final Row stored;
+    private volatile boolean isFinished;
+    private volatile Duration delay = LONGEST_CHANGE;
+
+    Change(AuditOutbox outbox, String provisionalId, Row stored) {
+      this.outbox = outbox;
+      this.provisionalId = provisionalId;
+      this.stored = stored;
+    }
+
+    @Override
+    public <T> Database.Work<T> addTo(Database.Work<T> change) {
+      return connection -> {
+        T result = change.execute(connection);
+        if (!isFinished) {
+          outbox.put(connection, stored, delay, provisionalId);
+        }
+        return result;
+      };
+    }
+
+    @Override
+    public void finish(List<AuditNote> notes) {
+      isFinished = true;
+      outbox.replace(provisionalId, new Row(stored.id(), List.copyOf(notes)));
+    }
+
+    @Override
+    public void abandon() {
+      // A transaction that outlasts its request's timeout still commits its entry.
+      delay = Duration.ZERO;
+      String sql = "update audit_outbox set due_at = now() where id in (?, ?)";
+      outbox.storeOutcome(it -> Sql.update(it, sql, provisionalId, stored.id()));
+    }
   }
 }

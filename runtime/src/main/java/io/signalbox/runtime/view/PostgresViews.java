@@ -55,7 +55,8 @@ public record PostgresViews(
     implements Views {
   private static final int MAX_EVENTS = 2_000;
   private static final long MAX_COUNTED_LAG = 100_000;
-  private static final String BACKLOG = "select view_backlog(" + MAX_COUNTED_LAG + ") as backlog";
+  private static final String BACKLOG =
+      "select view_backlog(" + MAX_COUNTED_LAG + ")::jsonb || view_positions() as backlog";
 
   /** Creates a node's views. All clients that are derived from them share their limits. */
   public static Views create(Database database, ContentKeyStore keys, ViewSettings settings) {
@@ -264,14 +265,21 @@ public record PostgresViews(
   }
 
   private static Backlog parseBacklog(Optional<String> json) {
-    record Row(Optional<String> fault, long rows, long unsettled, long ageMillis) {}
+    record Row(
+        Optional<String> fault,
+        long rows,
+        long unsettled,
+        long ageMillis,
+        long read,
+        long written) {}
     Row row =
         json.map(it -> Sql.parseJson(it, Row.class))
             .orElseThrow(() -> RefusalException.busy("The views have lost their offset."));
     if (row.fault().isPresent()) {
       throw RefusalException.busy("The views have stopped: " + row.fault().get());
     }
-    return new Backlog(row.rows(), row.unsettled(), Duration.ofMillis(row.ageMillis()));
+    return new Backlog(
+        row.rows(), row.unsettled(), Duration.ofMillis(row.ageMillis()), row.read(), row.written());
   }
 
   /** Looks up the workflows and owners of individual runs, and the owners of large values. */

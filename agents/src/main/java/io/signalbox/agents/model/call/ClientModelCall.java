@@ -223,6 +223,15 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
   }
 
   @Override
+  public Optional<ModelAnswer.Failed> findRevocation() {
+    String detail = "The caller lost access before the call was sent.";
+    return context
+        .channel()
+        .filter(ExchangeChannel::endIfRevoked)
+        .map(_ -> new ModelAnswer.Failed(ClientAttempts.CLIENT_DISCONNECTED, detail));
+  }
+
+  @Override
   public RoutingRequest route() {
     return routing;
   }

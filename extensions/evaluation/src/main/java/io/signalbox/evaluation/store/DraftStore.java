@@ -9,6 +9,7 @@ import io.signalbox.runtime.publication.DefinitionMembers;
 import io.signalbox.runtime.publication.MemberFinder;
 import io.signalbox.runtime.publication.PublicationGate;
 import io.signalbox.runtime.publication.SuiteRequirement;
+import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.time.Instant;
@@ -92,7 +93,8 @@ public record DraftStore(Database database) {
   /** Replaces the digest of a crew's draft, which its members affect, if the draft is unchanged. */
   public void replaceDigest(DefinitionKey key, String digest, String replacement) {
     String sql = "update definition_draft set digest = ?" + IS_KEY + " and digest = ?";
-    update(sql, replacement, key.tenant(), key.kind(), key.name(), digest);
+    database.callOrRefuse(
+        it -> Sql.update(it, sql, replacement, key.tenant(), key.kind(), key.name(), digest));
   }
 
   /** Deletes the draft if it still has this digest. */
@@ -115,7 +117,7 @@ public record DraftStore(Database database) {
           return Sql.update(
               connection, REQUIRE, key.kind(), key.name(), passRate, repeats, key.tenant(), suite);
         };
-    int stored = database.callOrRefuse(store);
+    int stored = database.callOrRefuse(AuditOutbox.currentEntry().addTo(store));
     if (stored == 0) {
       throw RefusalException.invalid(
           "There is no suite '" + required.suite() + "'. Create it first.");
@@ -148,6 +150,8 @@ public record DraftStore(Database database) {
   }
 
   private boolean update(String statement, Object... values) {
-    return database.callOrRefuse(it -> Sql.update(it, statement, values)) > 0;
+    return database.callOrRefuse(
+            AuditOutbox.currentEntry().addTo(it -> Sql.update(it, statement, values)))
+        > 0;
   }
 }

@@ -12,6 +12,7 @@ import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.erasure.CaseContentCodec;
 import io.signalbox.runtime.erasure.SuiteCaseEraser;
+import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -312,7 +313,7 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
     return database.callOrRefuse(
         connection -> {
           SuiteCaseEraser.lock(connection, tenant);
-          return work.execute(connection);
+          return AuditOutbox.currentEntry().addTo(work).execute(connection);
         });
   }
 

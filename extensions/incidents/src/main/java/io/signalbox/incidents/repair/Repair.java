@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * @param namespaces the namespaces of its runs, in which the caller must keep its permissions
  * @param resendsUnknown whether the caller has checked that writes in doubt had no effect
  * @param needsPlan whether the runs to leave out are still to be found
+ * @param token the digest under which the caller's token can be revoked, if it presented one
  */
 record Repair(
     String id,
@@ -33,7 +34,8 @@ record Repair(
     Optional<Version> version,
     boolean resendsUnknown,
     Selection selection,
-    boolean needsPlan) {
+    boolean needsPlan,
+    Optional<String> token) {
   Repair {
     // Release 0.6 stores no selection.
     selection = Objects.requireNonNullElse(selection, new Selection(Set.of(), Set.of(), false));

@@ -22,6 +22,7 @@ import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.WorkflowCatalog;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.runtime.oidc.TokenIdentity;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
 import io.signalbox.runtime.view.OwnerColumns;
@@ -129,7 +130,8 @@ public record RepairRoutes(ExtensionContext node, ModuleClients modules) {
             target,
             resendsUnknown,
             selection,
-            true);
+            true,
+            call.credential().flatMap(it -> TokenIdentity.findSubject(it.text())));
     return isDryRun ? preview(call, repair, candidates) : begin(call, repair, chosen);
   }
 

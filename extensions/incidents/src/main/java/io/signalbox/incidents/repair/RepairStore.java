@@ -159,7 +159,7 @@ record RepairStore(Database database) {
         .flatMap(Item::fault);
   }
 
-  /** A repair stores no credential, so every revocation for its caller since its start counts. */
+  /** Every revocation for the caller since the start counts, and any of the token that it used. */
   boolean isCallerRevoked(Repair repair) {
     String sql =
         """
@@ -167,13 +167,15 @@ record RepairStore(Database database) {
           select least(revoked_at, case when replaced_by is not null and expires_at <= now() then expires_at end)
           from api_key where tenant = ? and principal = ?
           union all select revoked_at from token_revocation where tenant = ? and lower(subject) = lower(?))
+        union all select from token_revocation where tenant = ? and subject = ?
         """;
     String tenant = repair.tenant();
     String caller = repair.caller().id();
     return database.callOrRefuse(
         it ->
             PersonTable.isDisabled(it, tenant, caller)
-                || Sql.exists(it, sql, repair.id(), tenant, caller, tenant, caller));
+                || Sql.exists(
+                    it, sql, repair.id(), tenant, caller, tenant, caller, tenant, repair.token()));
   }
 
   /** Records the state of a run in progress, or the result of one that a stop has left. */

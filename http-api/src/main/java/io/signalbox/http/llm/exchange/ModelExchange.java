@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -57,6 +58,7 @@ final class ModelExchange implements ExchangeChannel {
   private final ResponseIdentity identity;
   private final CompletableFuture<ApiResponse> response;
   private final Delivery delivery;
+  private final BooleanSupplier isRevoked;
   private final ResponseBuffer buffer = new ResponseBuffer();
   private final CompletableFuture<Done> cancelled = new CompletableFuture<>();
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
@@ -81,7 +83,9 @@ final class ModelExchange implements ExchangeChannel {
       AdmittedRequest admitted,
       ResponseIdentity identity,
       CompletableFuture<ApiResponse> response,
-      Delivery delivery) {
+      Delivery delivery,
+      BooleanSupplier isRevoked) {
+    this.isRevoked = isRevoked;
     this.admitted = admitted;
     this.identity = identity;
     this.response = response;
@@ -124,6 +128,18 @@ final class ModelExchange implements ExchangeChannel {
   @Override
   public CompletionStage<Done> cancelled() {
     return cancelled;
+  }
+
+  @Override
+  public boolean endIfRevoked() {
+    if (!isRevoked.getAsBoolean()) {
+      return false;
+    }
+    fail(
+        ProblemException.notAllowed(
+            "The caller lost access while its model call waited, so the call was not sent."));
+    cancel();
+    return true;
   }
 
   // The side that follows the run

@@ -23,8 +23,11 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sha256;
+import io.signalbox.protocol.access.AuthenticationResult;
+import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.calllog.AdoptCall;
 import io.signalbox.protocol.calllog.DirectModelCalls;
+import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.exchange.ExchangeRelayCommand;
@@ -178,7 +181,22 @@ public record ModelExchangeService(
       run = inJob ? JobService.runId(call) : joined.orElseGet(newRun);
       String id = inJob ? TimeOrderedIds.generate(clock.millis()) : run.id();
       var identity = new ResponseIdentity(id, admitted.request().model(), clock.instant());
-      exchange = new ModelExchange(admitted, identity, response, delivery);
+      exchange = new ModelExchange(admitted, identity, response, delivery, this::isRevoked);
+    }
+
+    /** Only a definite answer counts, because a call may be allowed to outlast the database. */
+    private boolean isRevoked() {
+      Optional<SecretValue> credential = call.credential();
+      if (credential.isEmpty() || outage.isAway()) {
+        return false;
+      }
+      var checked = jobs.modules().access().authenticator().recheck(credential.get().text());
+      return Blocking.join(
+          checked.handle(
+              (result, failure) ->
+                  failure == null
+                      && !(result instanceof AuthenticationResult.Authenticated(Principal now)
+                          && now.rights().includes(call.caller().rights()))));
     }
 
     void serve() {

@@ -29,4 +29,12 @@ public interface ExchangeChannel {
 
   /** Completes when the call is no longer wanted. */
   CompletionStage<Done> cancelled();
+
+  /**
+   * Ends the exchange if its caller has lost access, and returns whether it has. Only the client's
+   * own node can tell.
+   */
+  default boolean endIfRevoked() {
+    return false;
+  }
 }

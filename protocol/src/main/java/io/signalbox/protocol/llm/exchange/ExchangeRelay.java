@@ -131,6 +131,11 @@ final class ExchangeRelay {
     }
 
     @Override
+    public boolean endIfRevoked() {
+      return client.endIfRevoked();
+    }
+
+    @Override
     public void send(Map<String, String> headers, byte[] events) {
       if (sender.get() == attempt || sender.compareAndSet(NO_SENDER, attempt)) {
         client.send(headers, events);

@@ -1,6 +1,5 @@
 package io.signalbox.protocol.support.net;
 
-import com.google.common.cache.CacheBuilder;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -33,8 +32,7 @@ final class RenegotiationTracker {
 
   private final SSLContext tls;
   private final Queue<Handshake> open = new ConcurrentLinkedQueue<>();
-  private final Map<String, Boolean> canRenegotiate =
-      new ConcurrentHashMap<>();
+  private final Map<String, Boolean> canRenegotiate = new ConcurrentHashMap<>();
 
   private record Handshake(SSLEngine engine, String server, long startNanos) {}
 
@@ -80,8 +78,8 @@ final class RenegotiationTracker {
       var handshake =
           new Handshake(tls.createSSLEngine(host, port), name(host, port), System.nanoTime());
       if (canRenegotiate.size() < MAX_SERVERS) {
- canRenegotiate.putIfAbsent(handshake.server(), false);
- }
+        canRenegotiate.putIfAbsent(handshake.server(), false);
+      }
       open.add(handshake);
       return handshake.engine();
     }
