@@ -66,7 +66,7 @@ function WaitingCalls({ connection }: { connection: Connection }) {
 
 function ConnectionCard({ connection }: { connection: Connection }) {
   const { isPerson } = useViewer()
-  const { server, state, rejected, account, scopes = [], missingScopes = [], lastUsedAt } = connection
+  const { server, state, rejected, renewalError, account, scopes = [], missingScopes = [], lastUsedAt } = connection
   const exists = state !== 'missing'
   const actions = (
     <>
@@ -84,6 +84,7 @@ function ConnectionCard({ connection }: { connection: Connection }) {
     <Card title={server} lead={<StatusBadge {...BADGES[rejected ? 'rejected' : state]} small />} actions={actions}>
       {exists && <p>Calls use <b>{account}</b>{scopes.length > 0 && `, with access to ${joinWords(scopes)}`}. {lastUsedAt ? `Last use: ${timestamp(lastUsedAt)}.` : 'It has not been used yet.'}</p>}
       {rejected && <Notice>The service rejected your token in the latest call. {connection.method === 'token' ? 'Check that it is correct and still valid, and replace it.' : 'Connect again.'}</Notice>}
+      {renewalError && <Notice>The gateway could not renew your token. Connect again, and tell an administrator if this returns. {renewalError}</Notice>}
       <WaitingCalls connection={connection} />
       {missingScopes.length > 0 && <Notice>A tool also needs access to {joinWords(missingScopes)}. Connect again to grant it.</Notice>}
       {exists && <Suspense><LoanTable server={server} /></Suspense>}

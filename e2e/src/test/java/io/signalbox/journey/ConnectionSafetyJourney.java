@@ -199,6 +199,35 @@ class ConnectionSafetyJourney {
   }
 
   @Test
+  void aRefreshSuitsIssuersThatDemandOrRefuseScopesAndItsRefusalIsShown() throws Exception {
+    putTool(name, "method: oauth, scopes: [orders]").expect(201);
+    upstream.connect(ann, name, "ann");
+    Said refusal = Said.json(400, "{\"error\": \"invalid_request\"}");
+    upstream.accessTokens.clear();
+    upstream.http.on("/token", _ -> refusal);
+    assertThat(call().response().body()).contains("invalid_request");
+    assertThat(connection().path("state").asText()).isEqualTo("expired");
+    assertThat(ann.get("/v1/me/connections").json().findValuesAsText("renewalError"))
+        .singleElement()
+        .asString()
+        .contains("invalid_request");
+
+    for (boolean demands : new boolean[] {true, false}) {
+      upstream.accessTokens.clear();
+      upstream.http.on(
+          "/token",
+          it -> it.body().contains("scope=orders") == demands ? upstream.issueToken(it) : refusal);
+      call().expect(200);
+      assertThat(connection().path("state").asText()).isEqualTo("connected");
+    }
+
+    upstream.accessTokens.clear();
+    upstream.http.on("/token", _ -> Said.json(503, "{}"));
+    assertThat(call().response().body()).contains("answered 503");
+    assertThat(connection().has("renewalError")).isFalse();
+  }
+
+  @Test
   void aRefusedExchangeKeepsTheConnection() throws Exception {
     admin.put("/v1/secrets/app", "value: '{\"id\": \"gateway\"}'").expect(201);
     putTool(

@@ -6580,7 +6580,7 @@ components:
       type: object
       required: [code, detail, remedy, subjects, omitted]
       properties:
-        code: {type: string, description: "`safe_defaults_off`, `teams_not_separated`, `schedule_of_offboarded_person`, `credential_unpermitted`, `database_unencrypted`, `cluster_unencrypted`, `sample_secret` or `java_vulnerable`. Later releases may add others."}
+        code: {type: string, description: "`safe_defaults_off`, `teams_not_separated`, `schedule_of_offboarded_person`, `credential_unpermitted`, `database_unencrypted`, `cluster_unencrypted`, `sample_secret`, `java_vulnerable` or `prices_outdated`. Later releases may add others."}
         detail: {type: string}
         remedy: {type: string, description: The step that ends the state. Commands stand between backticks.}
         subjects: {type: array, maxItems: 200, items: {type: string}, description: The definitions or settings that are in this state.}
@@ -7810,6 +7810,7 @@ components:
         method: {type: string, enum: [token, oauth, exchange, id-jag], description: Absent if the server no longer takes connections.}
         state: {type: string, enum: [missing, connected, expired]}
         rejected: {type: boolean, description: Whether the state is `expired` because the service rejected the token in the latest call.}
+        renewalError: {type: string, description: Why the latest renewal of the token was refused. The state is `expired` until a renewal or a new consent succeeds.}
         waitingRuns: {type: integer, description: "The number of runs that continue when the principal connects, including those that borrow the connection. Only `GET /v1/me/connections` reports it."}
         principal: {type: string}
         id: {type: string, description: Changes whenever the upstream account may have changed.}

@@ -17,6 +17,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AuthenticationTest {
   private final ToolExecutionHarness bench = ToolExecutionHarness.with("");
@@ -125,6 +127,36 @@ class AuthenticationTest {
       assertThat(failed.kind()).isEqualTo("authentication");
       assertThat(server.tokens()).hasSize(3);
       assertThat(failed.detail()).doesNotContain("t3");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          "scopes": "a b", "audience": "x", | &scope=a%20b&audience=x
+          "scope": "a", "resource": "urn:r", | &scope=a&resource=urn%3Ar
+          "resources": ["q", "r"], | &resource=q&resource=r
+          "resource": "none", | ''
+          "resource": "r", "endpoints": {"token": "/t/oauth2/v2.0/token"}, | ''
+          """)
+  void aPolicyNamesItsTargetInEitherSpelling(String options, String fields) {
+    try (var server = new TokenServer("\"token_type\": \"BearerToken\"")) {
+      result(bench.http(granted(server.url(), "client_credentials", options)));
+
+      assertThat(server.last().body())
+          .startsWith("grant_type=client_credentials" + fields + "&client_id");
+    }
+  }
+
+  @Test
+  void aRefusedTokenRequestNamesTheUnknownFields() {
+    try (var server = StubHttpService.of(_ -> Reply.json(400, "{}"))) {
+      var failed =
+          failure(bench.http(granted(server.url(), "client_credentials", "\"scoeps\": \"a\",")));
+
+      assertThat(failed.detail()).endsWith("unknown fields, which were ignored: scoeps.");
     }
   }
 
@@ -327,7 +359,11 @@ class AuthenticationTest {
                   + ".s";
         }
         return Reply.json(
-            200, "{\"access_token\":\"%s\",\"token_type\":\"bearer\",%s}".formatted(token, more));
+            200,
+            "{\"access_token\":\"%s\",%s}"
+                .formatted(
+                    token,
+                    more.contains("token_type") ? more : "\"token_type\":\"bearer\"," + more));
       }
       var shown = request.header("Authorization");
       boolean good = shown.startsWith("Bearer ") && !refused.contains(shown.substring(7));

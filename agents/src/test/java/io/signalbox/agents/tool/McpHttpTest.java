@@ -42,6 +42,8 @@ import java.util.stream.IntStream;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the ways in which MCP servers reject a call over HTTP. */
 @Timeout(60)
@@ -311,6 +313,33 @@ class McpHttpTest {
       assertThat(outcome).isInstanceOf(Outcome.Succeeded.class);
       assertThat(credentials).containsExactly("Bearer token-1", "Bearer token-2");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anIssuerMayDemandOrRefuseTheServerAsResource(boolean demands) {
+    try (StubHttpService issuer =
+        StubHttpService.of(
+            it ->
+                it.body().contains("&resource=http") == demands
+                    ? Reply.json(200, "{\"access_token\": \"token-1\"}")
+                    : Reply.json(400, "{\"error\": \"invalid_target\"}"))) {
+      String login =
+          "{\"authority\": \"%s\", \"grant\": \"client_credentials\", \"client\": {\"id\": \"gateway\"}}"
+              .formatted(issuer.url());
+
+      call(ToolRisk.WRITE, _ -> result("ID", Json.object()), Optional.of("oauth2"), login);
+
+      assertThat(credentials).containsExactly("Bearer token-1");
+      assertThat(issuer.received()).hasSize(demands ? 1 : 2);
+    }
+  }
+
+  @Test
+  void aBasicLoginMayBeOneText() {
+    call(ToolRisk.WRITE, _ -> result("ID", Json.object()), Optional.of("basic"), "ada:love:lace");
+
+    assertThat(credentials).containsExactly("Basic YWRhOmxvdmU6bGFjZQ==");
   }
 
   @Test

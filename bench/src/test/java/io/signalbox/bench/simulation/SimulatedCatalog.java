@@ -240,6 +240,7 @@ final class SimulatedCatalog {
                   UserConnection.State.ACTIVE,
                   new UserConnection.Scopes(List.of(), List.of()),
                   now,
+                  Optional.empty(),
                   Optional.empty()));
         } else {
           connections.remove(key);

@@ -154,6 +154,7 @@ class SecretRotationTest {
             UserConnection.State.ACTIVE,
             new UserConnection.Scopes(List.of(), List.of()),
             Instant.EPOCH,
+            Optional.empty(),
             Optional.empty());
     connections(config).save(connection, VALUE, false);
     return connection;

@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param id changes whenever the upstream account may have changed
  * @param binding the {@link ConnectionTarget#binding} for which it was made
  * @param connectedAt the time of the last consent, which a refresh does not change
+ * @param renewalError why the latest renewal of the tokens was refused
  */
 public record UserConnection(
     ConnectionKey key,
@@ -19,7 +20,8 @@ public record UserConnection(
     State state,
     Scopes scopes,
     Instant connectedAt,
-    Optional<Instant> lastUsedAt) {
+    Optional<Instant> lastUsedAt,
+    Optional<String> renewalError) {
 
   /** Whether the tokens work. */
   public enum State {

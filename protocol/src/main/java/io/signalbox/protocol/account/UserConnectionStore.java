@@ -43,8 +43,12 @@ public interface UserConnectionStore {
   /** Returns true to the one caller in the cluster that may renew this version during the lease. */
   boolean claimRenewal(Stored stored, Duration lease);
 
-  /** Stores the tokens and ends the lease, unless the version has been replaced. */
-  void finishRenewal(Stored stored, SecretValue tokens);
+  /**
+   * Stores the tokens and ends the lease, unless the version has been replaced.
+   *
+   * @param error why the renewal was refused, which the owner sees until the next one
+   */
+  void finishRenewal(Stored stored, SecretValue tokens, Optional<String> error);
 
   /** Demands a new consent, unless the version has been replaced. */
   void expire(Stored stored);

@@ -129,7 +129,8 @@ public record JdbcUserConnectionStore(Database database, ContentKeyStore keys, S
           account = excluded.account, binding = excluded.binding, scopes = excluded.scopes,
           of_administrator = excluded.of_administrator, connected_at = excluded.connected_at,
           last_used_at = case when user_connection.id = excluded.id then user_connection.last_used_at end,
-          state = default, missing_scopes = default, version = default, renewing_until = null
+          state = default, missing_scopes = default, version = default, renewing_until = null,
+          renewal_error = null
         """;
     database.callOrRefuse(
         connection -> {
@@ -187,14 +188,16 @@ public record JdbcUserConnectionStore(Database database, ContentKeyStore keys, S
   }
 
   @Override
-  public void finishRenewal(Stored stored, SecretValue tokens) {
+  public void finishRenewal(Stored stored, SecretValue tokens, Optional<String> error) {
     ConnectionKey key = stored.connection().key();
     String sql =
-        "update user_connection set version = default, renewing_until = null where id = ? and version = ?";
+        "update user_connection set version = default, renewing_until = null, renewal_error = nullif(?, '') where id = ? and version = ?";
     database.callOrRefuse(
         connection -> {
           ConnectionSecretTable secrets = lockSecrets(connection, key);
-          if (Sql.update(connection, sql, stored.connection().id(), stored.version()) == 1) {
+          if (Sql.update(
+                  connection, sql, error.orElse(""), stored.connection().id(), stored.version())
+              == 1) {
             secrets.put(UserConnectionTable.TOKENS + key.server(), tokens);
           }
           return true;

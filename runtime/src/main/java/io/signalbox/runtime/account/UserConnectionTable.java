@@ -29,7 +29,8 @@ public final class UserConnectionTable {
         UserConnection.State.valueOf(row.getString("state")),
         new UserConnection.Scopes(Sql.texts(row, "scopes"), Sql.texts(row, "missing_scopes")),
         Sql.instant(row, "connected_at"),
-        Sql.optionalInstant(row, "last_used_at"));
+        Sql.optionalInstant(row, "last_used_at"),
+        Optional.ofNullable(row.getString("renewal_error")));
   }
 
   /** One statement reads tokens with their key and version, so a renewal cannot separate them. */

@@ -111,7 +111,10 @@ final class OidcClient {
     JsonNode metadata = discovery.document();
     JsonNode response;
     try {
-      response = requestTokens(metadata, TokenForm.refresh(token.text()));
+      // Entra ID does not remember the scopes of a grant.
+      boolean needsScopes = IssuerDialect.of(metadata) == IssuerDialect.ENTRA;
+      TokenForm form = TokenForm.refresh(token.text());
+      response = requestTokens(metadata, needsScopes ? form.withScopes(client.scopes()) : form);
     } catch (OidcDiscovery.RefusedException e) {
       throw e.endsGrant() ? e : new IOException(e.getMessage());
     }

@@ -25,8 +25,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Converts the DSL's authentication policies into request authorizations. All expressions in a
  * policy except secrets are already evaluated.
+ *
+ * @param server the address of the MCP server for which tokens are requested, or else empty
  */
-public record AuthorizationResolver(OAuthTokenCache tokens) {
+public record AuthorizationResolver(OAuthTokenCache tokens, String server) {
+  public AuthorizationResolver(OAuthTokenCache tokens) {
+    this(tokens, "");
+  }
+
+  /** Returns a resolver whose token requests name an MCP server, without its query (RFC 8707). */
+  public AuthorizationResolver forMcpServer(String url) {
+    return new AuthorizationResolver(tokens, url.replaceFirst("[?#].*", ""));
+  }
+
   /** Resolves the fields {@code authentication} and {@code tls} of a workflow's endpoint. */
   public RequestAuthorization resolveEndpoint(JsonNode endpoint, String tenant, SecretMasker masker)
       throws CallException {
@@ -76,7 +87,7 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
               new SecretValue(requiredText(options, "password")),
               new AtomicBoolean());
       case "oauth2", "oidc" -> {
-        var request = OAuthTokenRequest.parse(options, scheme.equals("oidc"));
+        var request = OAuthTokenRequest.parse(options, scheme.equals("oidc"), server);
         yield new OAuthAuthorization(tokens, request, tenant, masker, new AtomicBoolean());
       }
       default ->
@@ -88,7 +99,13 @@ public record AuthorizationResolver(OAuthTokenCache tokens) {
 
   private static RequestAuthorization basic(JsonNode options, SecretMasker masker)
       throws CallException {
-    var pair = requiredText(options, "username") + ":" + requiredText(options, "password");
+    // A secret that is one text has the form USER:PASSWORD.
+    var pair = options.path("").asText().strip();
+    if (pair.contains(":")) {
+      masker.addUnreferencedValue(pair.substring(pair.indexOf(':') + 1), "basic");
+    } else {
+      pair = requiredText(options, "username") + ":" + requiredText(options, "password");
+    }
     var parameter = Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
     masker.addSensitiveValue(parameter, "basic");
     return new StaticAuthorization("Basic", parameter);

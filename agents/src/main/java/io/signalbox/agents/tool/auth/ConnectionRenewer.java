@@ -8,6 +8,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.access.IssuerDialect;
+import io.signalbox.protocol.access.IssuerError;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.account.IssuerSettings;
 import io.signalbox.protocol.account.UserAuthentication;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Refreshes and exchanges the tokens of one connection, while this node holds its lease. It has its
@@ -41,12 +43,11 @@ record ConnectionRenewer(
     Optional<String> refresh = tokens.granted().refreshToken();
     Instant leaseEnd = http.now().plus(LEASE);
     boolean isRefreshed = false;
+    Optional<String> error = Optional.empty();
     try {
       if (refresh.isPresent()) {
         String tenant = stored.connection().key().tenant();
-        OAuthToken fresh =
-            refresh(tenant, tokens.client().orElseThrow(), refresh.get())
-                .succeeding(tokens.granted());
+        OAuthToken fresh = refresh(tenant, tokens, refresh.get()).succeeding(tokens.granted());
         tokens = tokens.with(fresh, Optional.of(fresh).filter(_ -> !exchanges), http.now());
         isRefreshed = true;
       } else if (!exchanges || tokens.granted().expires().filter(http.now()::isAfter).isPresent()) {
@@ -58,6 +59,7 @@ record ConnectionRenewer(
         tokens = tokens.with(tokens.granted(), Optional.of(access), http.now());
       }
     } catch (CallException e) {
+      error = describeRefusal(e);
       if (!(e.outcome() instanceof Outcome.Failed it
           && it.errorCode() == ErrorCode.CONNECTION_REQUIRED)) {
         throw e;
@@ -74,22 +76,32 @@ record ConnectionRenewer(
       store.expire(stored);
     } finally {
       // A rotated refresh token is kept even if the exchange after it has failed.
-      finish(stored, tokens, leaseEnd);
+      finish(stored, tokens, error, leaseEnd);
     }
   }
 
-  private OAuthToken refresh(String tenant, UpstreamOAuthClient client, String refreshToken)
+  /** An outage of the issuer passes by itself, so it says nothing about the connection. */
+  private static Optional<String> describeRefusal(CallException e) {
+    return e.outcome() instanceof Outcome.Failed it
+            && !Set.of("communication", "timeout").contains(it.kind())
+        ? Optional.of(IssuerError.describe("", it.detail()))
+        : Optional.empty();
+  }
+
+  private OAuthToken refresh(String tenant, ConnectionTokens tokens, String refreshToken)
       throws CallException {
+    UpstreamOAuthClient client = tokens.client().orElseThrow();
+    var form = TokenForm.refresh(refreshToken).withScopes(tokens.requested()).implying("scope");
     Runnable forgetClient = () -> new UpstreamClientRegistry(store, tenant, target).forget(client);
-    return client.requestToken(
-        http, SecretMasker.empty(secrets), TokenForm.refresh(refreshToken), forgetClient);
+    return client.requestToken(http, SecretMasker.empty(secrets), form, forgetClient);
   }
 
   /** If the new tokens were lost, the next renewal would send a used refresh token again. */
-  private void finish(Stored stored, ConnectionTokens tokens, Instant leaseEnd) {
+  private void finish(
+      Stored stored, ConnectionTokens tokens, Optional<String> error, Instant leaseEnd) {
     while (true) {
       try {
-        store.finishRenewal(stored, SecretValue.ofJson(tokens));
+        store.finishRenewal(stored, SecretValue.ofJson(tokens), error);
         return;
       } catch (RefusalException e) {
         if (!(e.refusal() instanceof Refusal.TooBusy) || http.now().isAfter(leaseEnd)) {
@@ -117,7 +129,7 @@ record ConnectionRenewer(
           provider,
           TokenForm.exchange(subject.token(), TOKEN_TYPE + "access_token")
               .with(parameter, settings.audience().orElse(target.url()))
-              .withOptional("scope", String.join(" ", settings.server().scopes())));
+              .withScopes(settings.server().scopes()));
     }
     IssuerMetadata issuer = discovery.find(target);
     UpstreamOAuthClient client = clients.configured(settings.server(), issuer);
@@ -126,7 +138,7 @@ record ConnectionRenewer(
             .with("requested_token_type", TOKEN_TYPE + "id-jag")
             .with("audience", issuer.issuer())
             .with("resource", issuer.resource().orElse(target.url()))
-            .withOptional("scope", String.join(" ", issuer.scopes()));
+            .withScopes(issuer.scopes());
     OAuthToken grant = request(provider, exchange);
     return request(client, TokenForm.assertion(grant.token()));
   }
@@ -138,7 +150,7 @@ record ConnectionRenewer(
     var form = TokenForm.assertion(subject.token()).with("requested_token_use", "on_behalf_of");
     return issuer.issuer().startsWith("https://sts.")
         ? form.with("resource", audience)
-        : form.with("scope", scopes.isEmpty() ? audience + "/.default" : String.join(" ", scopes));
+        : form.withScopes(scopes.isEmpty() ? List.of(audience + "/.default") : scopes);
   }
 
   private OAuthToken request(UpstreamOAuthClient client, TokenForm grant) throws CallException {

@@ -253,7 +253,8 @@ public record ConsentService(
     var state = UserConnection.State.ACTIVE;
     String binding = target.binding();
     var connection =
-        new UserConnection(key, id, account, binding, state, scopes, now, Optional.empty());
+        new UserConnection(
+            key, id, account, binding, state, scopes, now, Optional.empty(), Optional.empty());
     var tokens =
         new ConnectionTokens(
             granted, consent.map(Pending::client), Optional.of(access), http.now(), requested);

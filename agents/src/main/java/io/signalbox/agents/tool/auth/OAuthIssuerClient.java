@@ -59,12 +59,41 @@ final class OAuthIssuerClient {
   static OAuthToken requestToken(
       HttpCallScope http, OAuthTokenRequest request, String endpoint, Optional<String> refreshToken)
       throws CallException {
-    return readToken(
-        http, request, endpoint, post(http, request, endpoint, request.grant(refreshToken)));
+    try {
+      TokenForm grant = request.grant(refreshToken, endpoint);
+      return readToken(http, request, endpoint, post(http, request, endpoint, grant));
+    } catch (CallException e) {
+      throw request.withUnknownFields(e);
+    }
   }
 
-  /** Sends a form with the client's authentication. */
+  /**
+   * Sends a form with the client's authentication. Issuers disagree about implied fields: Entra ID
+   * needs the scopes in a refresh, and Salesforce refuses them. A refused form is therefore sent
+   * once more without them.
+   */
   static OutboundResponse post(
+      HttpCallScope http, OAuthTokenRequest request, String endpoint, TokenForm grant)
+      throws CallException {
+    OutboundResponse first = postOnce(http, request, endpoint, grant);
+    if (grant.implied().isEmpty() || !isRefusal(first)) {
+      return first;
+    }
+    OutboundResponse second = postOnce(http, request, endpoint, grant.withoutImplied());
+    // The second refusal may only say that the field is missing.
+    boolean saysMore = IssuerError.endsGrant(bodyOf(second).path("error").asText());
+    return isRefusal(second) && !saysMore ? first : second;
+  }
+
+  private static boolean isRefusal(OutboundResponse response) {
+    boolean hasError = !bodyOf(response).path("error").asText("").isEmpty();
+    return response.isSuccess()
+        ? hasError && !bodyOf(response).has("access_token")
+        : response.status() == 400
+            || (hasError && response.status() < 429 && response.status() != 401);
+  }
+
+  private static OutboundResponse postOnce(
       HttpCallScope http, OAuthTokenRequest request, String endpoint, TokenForm grant)
       throws CallException {
     TokenForm form = request.authenticate(grant, endpoint, http.now());
@@ -100,8 +129,8 @@ final class OAuthIssuerClient {
               : "The token endpoint answered with the error \"" + error + "\".");
     }
     var type = body.path("token_type").asText("Bearer");
-    // Slack names the holder of its bearer tokens here.
-    if (!type.matches("(?i)bearer|n_a|user|bot")) {
+    // Apigee writes BearerToken, and Slack names the holder of its bearer tokens here.
+    if (!type.matches("(?i)bearer|bearertoken|n_a|user|bot")) {
       throw CallException.unauthenticated(
           "The token endpoint returned a token of type '" + type + "', which is not supported.");
     }

@@ -29,7 +29,7 @@ public final class OAuthTokenCache {
   public String token(
       HttpCallScope http, String tenant, JsonNode options, Optional<String> rejectedToken)
       throws CallException {
-    return get(http, tenant, OAuthTokenRequest.parse(options, false), rejectedToken);
+    return get(http, tenant, OAuthTokenRequest.parse(options, false, ""), rejectedToken);
   }
 
   /** Returns a valid token other than the one that a server rejected. */

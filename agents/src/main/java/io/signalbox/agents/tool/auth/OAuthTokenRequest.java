@@ -10,8 +10,10 @@ import io.signalbox.text.oauth.JwtSigner;
 import io.signalbox.text.oauth.TokenForm;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * A token request as defined by an {@code oauth2} or {@code oidc} policy whose secrets are
@@ -19,8 +21,9 @@ import java.util.UUID;
  *
  * @param options the policy's options
  * @param usesDiscovery whether the token endpoint is discovered from the authority's metadata
+ * @param server the address of the MCP server for which the token is, or else empty
  */
-record OAuthTokenRequest(JsonNode options, boolean usesDiscovery) {
+record OAuthTokenRequest(JsonNode options, boolean usesDiscovery, String server) {
   private static final String EXCHANGE = "urn:ietf:params:oauth:grant-type:token-exchange";
   private static final String JWT_BEARER = "urn:ietf:params:oauth:grant-type:jwt-bearer";
 
@@ -28,13 +31,18 @@ record OAuthTokenRequest(JsonNode options, boolean usesDiscovery) {
   private static final String OKTA_ENDPOINT = "https?://[^/]+/oauth2(/[^/]+)?/v1/(token|revoke)";
   private static final String ENTRA_ENDPOINT = "https?://.+/oauth2(/v2\\.0)?/token";
 
+  private static final String ENTRA_V2_ENDPOINT = "https?://.+/oauth2/v2\\.0/token(\\?.*)?";
+  private static final String KNOWN_FIELDS =
+      "authority|grant|client|endpoints|request|issuers|username|password|subject|actor"
+          + "|scopes?|audiences?|resources?";
   private static final long JWT_LIFETIME_SECONDS = 60;
   private static final String WELL_KNOWN = "/.well-known/openid-configuration";
 
-  static OAuthTokenRequest parse(JsonNode options, boolean usesDiscovery) throws CallException {
-    var request = new OAuthTokenRequest(options, usesDiscovery);
+  static OAuthTokenRequest parse(JsonNode options, boolean usesDiscovery, String server)
+      throws CallException {
+    var request = new OAuthTokenRequest(options, usesDiscovery, server);
     if (request.text("authority").isEmpty() || request.text("grant").isEmpty()) {
-      throw invalid("The authentication needs 'authority' and 'grant'.");
+      throw request.withUnknownFields(invalid("The authentication needs 'authority' and 'grant'."));
     }
     if (request.text("grant").equals("authorization_code")) {
       throw invalid(
@@ -45,7 +53,7 @@ record OAuthTokenRequest(JsonNode options, boolean usesDiscovery) {
 
   /** Returns the cache key of the token. The key is a hash and does not reveal the credentials. */
   String cacheKey(String tenant) {
-    return Sha256.hex(tenant + (usesDiscovery ? "\0\1" : "\0\0") + options);
+    return Sha256.hex(tenant + (usesDiscovery ? "\0\1" : "\0\0") + options + server);
   }
 
   /** Returns the URL of the issuer's metadata (OpenID Connect Discovery 1.0, section 4). */
@@ -79,16 +87,39 @@ record OAuthTokenRequest(JsonNode options, boolean usesDiscovery) {
   }
 
   /** Returns the grant, without the client's authentication. */
-  TokenForm grant(Optional<String> refreshToken) throws CallException {
-    TokenForm form =
+  TokenForm grant(Optional<String> refreshToken, String endpoint) throws CallException {
+    TokenForm grant =
         refreshToken.isPresent() ? TokenForm.refresh(refreshToken.get()) : configuredGrant();
-    if (!list("scopes").isEmpty()) {
-      form = form.with("scope", String.join(" ", list("scopes")));
+    List<String> audiences = list("audiences", "audience");
+    List<String> resources = list("resources", "resource");
+    TokenForm form = grant.withScopes(list("scopes", "scope")).withEach("audience", audiences);
+    // Version 2 of Entra ID takes the resource from the scopes, and refuses the parameter.
+    if (resources.contains("none") || endpoint.matches(ENTRA_V2_ENDPOINT)) {
+      return form;
     }
-    for (String audience : list("audiences")) {
-      form = form.with("audience", audience);
-    }
-    return form;
+    return resources.isEmpty() && audiences.isEmpty()
+        ? form.withOptional("resource", server).implying("resource")
+        : form.withEach("resource", resources);
+  }
+
+  /**
+   * Names the fields that have no effect. They are not refused, because a secret may hold notes.
+   */
+  CallException withUnknownFields(CallException failure) {
+    List<String> unknown =
+        options
+            .propertyStream()
+            .map(Map.Entry::getKey)
+            .filter(it -> !it.isEmpty() && !it.matches(KNOWN_FIELDS))
+            .sorted()
+            .toList();
+    String notice =
+        " The authentication has unknown fields, which were ignored: "
+            + String.join(", ", unknown)
+            + ".";
+    return unknown.isEmpty()
+        ? failure
+        : new CallException(failure.outcome().mapMessages(it -> it + notice));
   }
 
   private TokenForm configuredGrant() throws CallException {
@@ -169,8 +200,15 @@ record OAuthTokenRequest(JsonNode options, boolean usesDiscovery) {
     return options.at("/" + name.replace('.', '/')).asText("");
   }
 
-  private List<String> list(String name) {
-    return options.path(name).valueStream().map(JsonNode::asText).toList();
+  /** Reads a list or a single text, under any of its names. */
+  private List<String> list(String... names) {
+    return Stream.of(names)
+        .map(options::path)
+        .flatMap(it -> it.isTextual() ? Stream.of(it) : it.valueStream())
+        .map(JsonNode::asText)
+        .filter(it -> !it.isEmpty())
+        .distinct()
+        .toList();
   }
 
   private static String withoutTrailingSlash(String address) {

@@ -120,7 +120,9 @@ record UpstreamOAuthClient(
         hasSecret ? issuer.chooseAuthentication(basic, "client_secret_post").orElse(basic) : "none";
     client.putIfAbsent("authentication", method);
     return new OAuthTokenRequest(
-        Json.object().put("authority", issuer.issuer()).set("client", Json.tree(client)), false);
+        Json.object().put("authority", issuer.issuer()).set("client", Json.tree(client)),
+        false,
+        "");
   }
 
   @Override

@@ -120,7 +120,10 @@ final class McpTransports implements AutoCloseable {
     var access = new UpstreamAccess(http.authentication(), http.tls());
     var personal = connectionKey.credential();
     Authorizer authorizer =
-        () -> authorizations.resolve(access, connectionKey.tenant(), secrets, personal);
+        () ->
+            authorizations
+                .forMcpServer(http.url())
+                .resolve(access, connectionKey.tenant(), secrets, personal);
     var _ = authorizer.get(); // An unusable secret fails before anything is opened.
     McpHttpClient signing =
         new McpHttpClient(

@@ -30,6 +30,9 @@ final class PublicSecretFields {
       case "grant" -> GRANT_TYPE.matcher(value).matches();
       case "authority" -> PLAIN_ADDRESS.matcher(value).matches();
       case "scopes", "audiences", "audience", "issuers", "kid" -> true;
+      case "scope" -> secret.containsKey("grant");
+      case "resource", "resources" ->
+          secret.containsKey("grant") && !value.matches("(?s).*[?#@].*");
       // Only an OAuth client's ID is known to have its proof in another field.
       case "id" -> secret.containsKey("secret") || secret.containsKey("key");
       default -> false;

@@ -27,6 +27,9 @@ class PublicSecretFieldsTest {
     "grant, client_credentials, client, hunter22, true",
     "grant, 0123456789abcdef, client, hunter22, false",
     "scopes, orders.read, client, hunter22, true",
+    "resource, https://orders.example, grant, hunter22, true",
+    "resource, https://orders.example?k=1, grant, hunter22, false",
+    "resource, https://orders.example, token, hunter22, false",
     "url, https://hooks.example/0123, token, hunter22, false"
   })
   void onlyAFieldThatProvesNothingIsShown(

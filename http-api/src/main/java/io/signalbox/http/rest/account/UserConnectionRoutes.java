@@ -204,7 +204,9 @@ public record UserConnectionRoutes(
     Optional<ConnectionTarget> target =
         targets.stream().filter(other -> other.name().equals(it.key().server())).findFirst();
     boolean isConnected =
-        it.state() == UserConnection.State.ACTIVE && target.filter(it::serves).isPresent();
+        it.state() == UserConnection.State.ACTIVE
+            && it.renewalError().isEmpty()
+            && target.filter(it::serves).isPresent();
     ObjectNode json =
         Json.object()
             .put("server", it.key().server())
@@ -215,6 +217,7 @@ public record UserConnectionRoutes(
             .put("account", it.account())
             .put("connectedAt", it.connectedAt().toString());
     target.ifPresent(found -> json.put("method", found.authentication().method().text()));
+    it.renewalError().ifPresent(error -> json.put("renewalError", error));
     it.lastUsedAt().ifPresent(at -> json.put("lastUsedAt", at.toString()));
     json.set("scopes", Json.tree(it.scopes().granted()));
     return json.set("missingScopes", Json.tree(it.scopes().missing()));

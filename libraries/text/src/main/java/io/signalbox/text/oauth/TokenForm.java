@@ -19,9 +19,11 @@ import java.util.stream.Stream;
  *
  * @param fields in the order in which they are sent; a name may occur more than once
  * @param authorization the header with which the client authenticates, if it uses one
+ * @param implied the names of the fields that no setting asked for, and that some issuers refuse
  */
-public record TokenForm(List<Map.Entry<String, String>> fields, Optional<String> authorization) {
-  private static final TokenForm EMPTY = new TokenForm(List.of(), Optional.empty());
+public record TokenForm(
+    List<Map.Entry<String, String>> fields, Optional<String> authorization, Set<String> implied) {
+  private static final TokenForm EMPTY = new TokenForm(List.of(), Optional.empty(), Set.of());
   private static final Set<String> CONFIDENTIAL =
       Set.of(
           "code",
@@ -35,6 +37,7 @@ public record TokenForm(List<Map.Entry<String, String>> fields, Optional<String>
 
   public TokenForm {
     fields = List.copyOf(fields);
+    implied = Set.copyOf(implied);
   }
 
   private static TokenForm of(GrantType grant) {
@@ -79,7 +82,9 @@ public record TokenForm(List<Map.Entry<String, String>> fields, Optional<String>
   /** Returns a copy with a further field. */
   public TokenForm with(String name, String value) {
     return new TokenForm(
-        Stream.concat(fields.stream(), Stream.of(Map.entry(name, value))).toList(), authorization);
+        Stream.concat(fields.stream(), Stream.of(Map.entry(name, value))).toList(),
+        authorization,
+        implied);
   }
 
   /** Returns a copy with a further field, unless its value is empty. */
@@ -87,10 +92,35 @@ public record TokenForm(List<Map.Entry<String, String>> fields, Optional<String>
     return value.isEmpty() ? this : with(name, value);
   }
 
+  /** Returns a copy that repeats a field for each value. */
+  public TokenForm withEach(String name, List<String> values) {
+    TokenForm form = this;
+    for (String value : values) {
+      form = form.with(name, value);
+    }
+    return form;
+  }
+
+  /** Returns a copy that asks for these scopes, if there are any. */
+  public TokenForm withScopes(List<String> scopes) {
+    return withOptional("scope", String.join(" ", scopes));
+  }
+
+  /** Returns a copy in which a field, if it is present, is the one to omit after a refusal. */
+  public TokenForm implying(String name) {
+    return has(name) ? new TokenForm(fields, authorization, Set.of(name)) : this;
+  }
+
+  public TokenForm withoutImplied() {
+    var kept = fields.stream().filter(it -> !implied.contains(it.getKey())).toList();
+    return new TokenForm(kept, authorization, Set.of());
+  }
+
   /** Authenticates with {@code client_secret_basic}, whose two parts are form-encoded first. */
   public TokenForm withBasicClient(String id, String secret) {
     byte[] pair = (encode(id) + ":" + encode(secret)).getBytes(StandardCharsets.UTF_8);
-    return new TokenForm(fields, Optional.of("Basic " + Base64.getEncoder().encodeToString(pair)));
+    return new TokenForm(
+        fields, Optional.of("Basic " + Base64.getEncoder().encodeToString(pair)), implied);
   }
 
   /** Authenticates with {@code client_secret_post}. */

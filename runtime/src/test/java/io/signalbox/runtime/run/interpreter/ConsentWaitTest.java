@@ -80,6 +80,7 @@ class ConsentWaitTest {
             UserConnection.State.ACTIVE,
             new UserConnection.Scopes(List.of(), List.of()),
             run.now,
+            Optional.empty(),
             Optional.empty()));
     return publish();
   }
