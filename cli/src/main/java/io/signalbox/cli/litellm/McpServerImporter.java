@@ -3,6 +3,7 @@ package io.signalbox.cli.litellm;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.admin.ImportKeysCommand;
+import io.signalbox.protocol.support.net.HostNameSyntax;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -10,11 +11,15 @@ import java.util.Set;
 
 /** Turns an entry of {@code mcp_servers} into a server whose tools keep LiteLLM's names. */
 record McpServerImporter(ImportLedger ledger, SecretImporter secrets) {
+  private static final String PUBLIC = "available_on_public_internet";
+
   /** Any other field may restrict the server's use in a way that the import cannot keep. */
   private static final String KNOWN_FIELDS =
       "url|transport|command|args|env|description|alias|server_id|auth_type|auth_value|timeout"
           + "|authentication_token|static_headers|(dis)?allowed_tools|access_groups|allow_all_keys"
-          + "|spec_version|mcp_info|instructions|oauth2_flow|client_(id|secret)|token_url|scopes";
+          + "|spec_version|mcp_info|instructions|oauth2_flow|client_(id|secret)|token_url|scopes"
+          + "|extra_headers|"
+          + PUBLIC;
 
   /**
    * An imported server.
@@ -37,8 +42,14 @@ record McpServerImporter(ImportLedger ledger, SecretImporter secrets) {
     String name = written.toLowerCase(Locale.ROOT).replace('_', '-');
     String resource = "mcp-server " + name;
     String transport = entry.get("transport").text().orElse("http");
-    entry.get("transport").require(transport.matches("http|stdio"), "must be http or stdio");
-    ObjectNode spec = CliJson.object().put("transport", transport).put("prefix", written + "-");
+    entry
+        .get("transport")
+        .require(transport.matches("http|sse|stdio"), "must be http, sse or stdio");
+    // The gateway finds out by itself that an HTTP server speaks SSE.
+    ObjectNode spec =
+        CliJson.object()
+            .put("transport", transport.replace("sse", "http"))
+            .put("prefix", written + "-");
     entry.require(ledger.add("mcp-server", name, spec).equals(name), "repeats another's name");
     entry.get("description").text().ifPresent(it -> spec.put("description", it));
     entry.get("timeout").count().ifPresent(it -> spec.put("timeout", "PT" + it + "S"));
@@ -48,7 +59,10 @@ record McpServerImporter(ImportLedger ledger, SecretImporter secrets) {
       addValues(entry.get("env"), spec, "env", resource);
       entry.get("transport").change("Set signalbox.agents.tools.mcp.stdio.enabled to start it.");
     } else {
-      spec.put("url", plainText(entry.get("url"), resource));
+      Setting address = entry.get("url");
+      HostNameSyntax.findUnderscore(address.requiredText())
+          .ifPresent(it -> address.require(false, it));
+      spec.put("url", plainText(address, resource));
       addValues(entry.get("static_headers"), spec, "headers", resource);
       addAuthentication(entry, spec);
     }
@@ -67,6 +81,10 @@ record McpServerImporter(ImportLedger ledger, SecretImporter secrets) {
     if (!written.equals(key)) {
       entry.get("alias").change("Clients must use /%s/mcp, not /%s/mcp.".formatted(alias, key));
     }
+    entry
+        .get("extra_headers")
+        .change(
+            "Signalbox passes on no header of a caller. If the server needs each caller's own credential, give it authentication: {user: {method: token, scheme: header, keyName: HEADER}}.");
     entry.get("access_groups").change("A group selects keys' tools, but has no /GROUP/mcp.");
     List.of("allowed_tools", "allow_all_keys")
         .forEach(it -> entry.get(it).change("This selects only the tools of imported keys."));
@@ -82,7 +100,15 @@ record McpServerImporter(ImportLedger ledger, SecretImporter secrets) {
   private static List<String> grantableTools(Setting entry) {
     var unknown = entry.children().stream().filter(it -> !it.name().matches(KNOWN_FIELDS)).toList();
     unknown.forEach(it -> it.skip("This may restrict the server, so no imported key can use it."));
-    if (!unknown.isEmpty()) {
+    Setting isPublic = entry.get(PUBLIC);
+    boolean isInternal = isPublic.isSet() && !isPublic.isTrue();
+    if (isInternal) {
+      isPublic.skip(
+          "Signalbox cannot keep one server to internal callers, so no imported key can use it. If the whole gateway is internal, remove this setting and import again.");
+    } else {
+      isPublic.copyTo("the tools of keys");
+    }
+    if (isInternal || !unknown.isEmpty()) {
       return List.of();
     }
     Setting allowed = entry.get("allowed_tools");
@@ -107,11 +133,11 @@ record McpServerImporter(ImportLedger ledger, SecretImporter secrets) {
     }
     Setting value = entry.get("authentication_token").or(entry.get("auth_value"));
     type.require(
-        value.isSet() && scheme.matches("bearer_token|api_key|authorization"),
-        "must be oauth2, or bearer_token, api_key or authorization, with a value. Define this mcp-server yourself");
+        value.isSet() && scheme.matches("bearer_token|basic|api_key|authorization"),
+        "must be oauth2, or bearer_token, basic, api_key or authorization, with a value. Define this mcp-server yourself");
     String secret = secrets.of(value, "MCP_TOKEN");
-    if (scheme.equals("bearer_token")) {
-      spec.putObject("authentication").putObject("bearer").put("use", secret);
+    if (scheme.matches("bearer_token|basic")) {
+      spec.putObject("authentication").putObject(scheme.replace("_token", "")).put("use", secret);
     } else {
       spec.withObjectProperty("secrets")
           .put(scheme.equals("api_key") ? "X-API-Key" : "Authorization", secret);

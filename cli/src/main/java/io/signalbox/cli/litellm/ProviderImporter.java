@@ -3,6 +3,7 @@ package io.signalbox.cli.litellm;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.resource.KindAndName;
+import io.signalbox.protocol.support.net.HostNameSyntax;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -122,7 +123,9 @@ final class ProviderImporter {
     String endpointSuffix = "(/chat/completions|/embeddings|/rerank|/api/chat|/api/generate)?/*$";
     String url = given.get().strip().replaceFirst(endpointSuffix, "");
     setting.require(
-        isPlainAddress(url), "must be an http or https address without a login, a key or a query");
+        isPlainAddress(url),
+        HostNameSyntax.findUnderscore(url)
+            .orElse("must be an http or https address without a login, a key or a query"));
     boolean isResourceUrl = !vendor.kind().equals("azure") || !url.contains("/deployments/");
     setting.require(isResourceUrl, "must be the address of the resource, without the deployment");
     if (isRerank) {

@@ -19,7 +19,7 @@ class McpServerImporterTest extends ImportFixture {
         wiki: {url: "https://wiki.example/mcp", allow_all_keys: true, allowed_tools: [read, "*"]}
         files: {transport: stdio, command: node, args: [files.js], env: {TOKEN: hunter2, MODE: ro}}
         narrow: {url: "https://a.example/mcp", allow_all_keys: true, allowed_params: {a: [b]}}
-        old: {url: "https://a.example/sse", transport: sse}
+        old: {url: "https://a.example/ws", transport: websocket}
         leaky: {url: "https://a.example/mcp?api_key=hunter2"}
       """;
 
@@ -110,5 +110,28 @@ class McpServerImporterTest extends ImportFixture {
     assertThat(result.toString())
         .doesNotContain("hunter2")
         .contains("https://idp.example/token", "OUTBOUND_CA_FILE", "tls: {use", "not /erp/mcp");
+  }
+
+  @Test
+  void sseBasicAndExtraHeadersAreImportedAndAnUnderscoreIsNamed() throws Exception {
+    LiteLlmImport result =
+        read(
+            """
+            general_settings: {master_key: os.environ/MASTER}
+            mcp_servers:
+              old: {url: "https://a.example/sse", transport: sse, auth_type: basic, auth_value: os.environ/LOGIN}
+              open: {url: "https://a.example/my_mcp", extra_headers: [x-trace], available_on_public_internet: true}
+              inner: {url: "https://a.example/mcp", available_on_public_internet: false}
+              compose: {url: "http://my_tools:8000/mcp"}
+            """);
+
+    assertYaml(
+        spec(result, "mcp-server", "old"),
+        "{transport: http, prefix: old-, url: 'https://a.example/sse', authentication: {basic: {use: login}}}");
+    assertThat(paths(result, Status.SKIPPED))
+        .containsExactly("/mcp_servers/inner/available_on_public_internet", "/mcp_servers/compose");
+    assertThat(result.toString())
+        .contains("tool:open-*:call", "underscore in its host", "passes on no header")
+        .doesNotContain("tool:inner-");
   }
 }

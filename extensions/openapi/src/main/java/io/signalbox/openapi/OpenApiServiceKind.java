@@ -31,6 +31,7 @@ import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.openapi.OpenApiToolRule;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.support.json.Slip;
+import io.signalbox.protocol.support.net.HostNameSyntax;
 import io.signalbox.protocol.tool.ActionDeclaration;
 import io.signalbox.protocol.tool.CredentialPlacement;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
@@ -207,14 +208,20 @@ public record OpenApiServiceKind(OpenApiDocumentImporter importer, SecretUseChec
     }
     Optional<String> url = fields.text("url");
     if (url.filter(it -> !SecretOrigins.isUrlWithoutLogin(it)).isPresent()) {
-      fields.addError("url", "must be an http or https address without user and password");
+      fields.addError(
+          "url",
+          HostNameSyntax.findUnderscore(url.orElseThrow())
+              .orElse("must be an http or https address without user and password"));
     } else if (url.isPresent() && document.isPresent()) {
       fields.addError("url", "cannot be combined with document; give one of them");
     }
     Optional<String> baseUrl = fields.text("baseUrl");
     if (baseUrl.filter(it -> !isBaseUrl(it)).isPresent()) {
       fields.addError(
-          "baseUrl", "must be an http or https address without user, password, query or fragment");
+          "baseUrl",
+          HostNameSyntax.findUnderscore(baseUrl.orElseThrow())
+              .orElse(
+                  "must be an http or https address without user, password, query or fragment"));
     }
     return new OpenApiService(
         name,

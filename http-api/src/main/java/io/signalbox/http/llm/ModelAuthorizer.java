@@ -1,5 +1,6 @@
 package io.signalbox.http.llm;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.formats.codec.ProviderToolFinder;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
@@ -79,6 +80,9 @@ record ModelAuthorizer(ModelDirectory directory) {
 
   static void authorizeProviderTools(ApiCall call, ClientRequest request) {
     for (String type : ProviderToolFinder.find(request.api(), request.body())) {
+      if (type.equals("mcp")) {
+        requireServerUrls(request);
+      }
       if (!ModelPermissions.allowsProviderTool(call.caller().rights(), type)) {
         String permission = ModelPermissions.providerToolPermission(type);
         throw refuse(
@@ -89,6 +93,21 @@ record ModelAuthorizer(ModelDirectory directory) {
                     .formatted(permission)
                 : "The request uses %s, which runs at the model's provider, where the gateway cannot check it. Remove it, or grant the permission %s."
                     .formatted(type, permission));
+      }
+    }
+  }
+
+  /**
+   * A tool that is meant for LiteLLM has the gateway's key in its headers, so it must not leave.
+   */
+  private static void requireServerUrls(ClientRequest request) {
+    for (JsonNode tool : request.body().tree().findParents("server_url")) {
+      JsonNode url = tool.path("server_url");
+      if (tool.path("type").asText().equals("mcp")
+          && !url.isNull()
+          && !url.asText().matches("(?i)https?://\\S+")) {
+        throw ProblemException.invalid(
+            "The server_url of an mcp tool must be an http or https address, because the model's provider calls it. Signalbox does not run tools for litellm_proxy. Call the gateway's tools at /mcp, or give them to a hosted agent.");
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.signalbox.http.llm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.signalbox.http.core.ApiCall;
@@ -38,6 +39,41 @@ class ModelAuthorizerTest {
     "model:*:call, provider-tool:*:use, false"
   })
   void aRefusalSaysIfTheScopesAreItsCause(String role, String scope, boolean namesScopes) {
+    ApiCall call = callWith(role, scope);
+    RawJson body = RawJson.scan("{\"web_search_options\":{}}".getBytes(StandardCharsets.UTF_8));
+    ClientRequest request = new ClientRequest(ModelApi.CHAT, "m", false, body, Map.of());
+    ProblemException refusal =
+        catchThrowableOfType(
+            ProblemException.class, () -> ModelAuthorizer.authorizeProviderTools(call, request));
+    assertThat(refusal).hasMessageContaining("provider-tool:web_search:use");
+    assertThat(String.valueOf(refusal.getMessage()).contains("scopes exclude"))
+        .isEqualTo(namesScopes);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "provider-tool:*:use, litellm_proxy, true",
+    "model:*:call, litellm_proxy/mcp/crm, true",
+    "provider-tool:*:use, https://mcp.example/a, false"
+  })
+  void aServerUrlThatIsNoUrlIsRefusedWithAnyPermission(String role, String url, boolean isRefused) {
+    String json = "{\"tools\":[{\"type\":\"mcp\",\"server_url\":\"%s\"}]}".formatted(url);
+    RawJson body = RawJson.scan(json.getBytes(StandardCharsets.UTF_8));
+
+    for (ModelApi api : List.of(ModelApi.RESPONSES, ModelApi.CHAT, ModelApi.ANTHROPIC)) {
+      ClientRequest request = new ClientRequest(api, "m", false, body, Map.of());
+      Throwable refusal =
+          catchThrowable(
+              () -> ModelAuthorizer.authorizeProviderTools(callWith(role, role), request));
+      if (isRefused) {
+        assertThat(refusal).hasMessageContaining("server_url");
+      } else {
+        assertThat(refusal).isNull();
+      }
+    }
+  }
+
+  private static ApiCall callWith(String role, String scope) {
     Principal key =
         new Principal(
             "default",
@@ -48,25 +84,14 @@ class ModelAuthorizerTest {
             Optional.empty(),
             Optional.of(only(scope)),
             Membership.NONE);
-    ApiCall call =
-        new ApiCall(
-            HttpRequest.POST("/v1/chat/completions"),
-            HttpEndpoint.postAsync(
-                    "/v1/chat/completions",
-                    Urgency.ORDINARY,
-                    _ -> new CompletableFuture<ApiResponse>())
-                .requires("mcp:write", OwnerRule.HANDLER),
-            Map.of(),
-            Optional.of(key),
-            ByteString.emptyByteString(),
-            Optional.empty());
-    RawJson body = RawJson.scan("{\"web_search_options\":{}}".getBytes(StandardCharsets.UTF_8));
-    ClientRequest request = new ClientRequest(ModelApi.CHAT, "m", false, body, Map.of());
-    ProblemException refusal =
-        catchThrowableOfType(
-            ProblemException.class, () -> ModelAuthorizer.authorizeProviderTools(call, request));
-    assertThat(refusal).hasMessageContaining("provider-tool:web_search:use");
-    assertThat(String.valueOf(refusal.getMessage()).contains("scopes exclude"))
-        .isEqualTo(namesScopes);
+    return new ApiCall(
+        HttpRequest.POST("/v1/chat/completions"),
+        HttpEndpoint.postAsync(
+                "/v1/chat/completions", Urgency.ORDINARY, _ -> new CompletableFuture<ApiResponse>())
+            .requires("mcp:write", OwnerRule.HANDLER),
+        Map.of(),
+        Optional.of(key),
+        ByteString.emptyByteString(),
+        Optional.empty());
   }
 }

@@ -6,6 +6,7 @@ import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.mcp.McpServerDefinition;
 import io.signalbox.protocol.mcp.McpTransportConfig;
+import io.signalbox.protocol.support.net.HostNameSyntax;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.net.URI;
 import java.time.Duration;
@@ -119,7 +120,11 @@ final class CatalogResourceValidator {
       URI uri = URI.create(url);
       boolean isWeb = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
       boolean isValid = isWeb && uri.getHost() != null && uri.getUserInfo() == null;
-      check(isValid, "/url", "must be an http or https address without user and password");
+      check(
+          isValid,
+          "/url",
+          HostNameSyntax.findUnderscore(url)
+              .orElse("must be an http or https address without user and password"));
     } catch (IllegalArgumentException e) {
       errors.add(new ValidationError("/url", "is not an address: " + e.getMessage()));
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.net.HostNameSyntax;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLEncoder;
@@ -45,7 +46,12 @@ public final class HttpRequestEncoder {
       var separator = pairs.isEmpty() ? "" : text.contains("?") ? "&" : "?";
       var uri = new URI(text + separator + pairs);
       if (uri.getHost() == null || !List.of("http", "https").contains(uri.getScheme())) {
-        throw CallException.invalid("/endpoint: not an absolute http or https address: " + text);
+        throw CallException.invalid(
+            "/endpoint: "
+                + HostNameSyntax.findUnderscore(text)
+                    .orElse("not an absolute http or https address")
+                + ": "
+                + text);
       }
       return uri;
     } catch (URISyntaxException e) {

@@ -1,5 +1,6 @@
 package io.signalbox.agents.tool.support;
 
+import io.signalbox.protocol.support.net.HostNameSyntax;
 import java.net.URI;
 import java.util.Optional;
 
@@ -17,7 +18,13 @@ public final class BaseUrlParser {
     var uri = URI.create(text.strip());
     if (uri.getHost() == null
         || !("http".equals(uri.getScheme()) || "https".equals(uri.getScheme()))) {
-      throw new IllegalArgumentException(key + " is not an http or https address: " + text);
+      throw new IllegalArgumentException(
+          key
+              + " "
+              + HostNameSyntax.findUnderscore(uri.toString())
+                  .orElse("is not an http or https address")
+              + ": "
+              + text);
     }
     return Optional.of(uri);
   }

@@ -13,6 +13,7 @@ import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.support.net.HostNameSyntax;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -148,7 +149,10 @@ public record ChannelKind(SecretUseCheck secrets) implements ResourceKind<Notifi
   private static void validateUrl(JsonFieldReader config, String name, boolean required) {
     String value = required ? config.requiredText(name) : config.text(name).orElse("");
     if (!value.isEmpty() && !SecretOrigins.isUrlWithoutLogin(value)) {
-      config.addError(name, "must be an http or https URL without a user name or password");
+      config.addError(
+          name,
+          HostNameSyntax.findUnderscore(value)
+              .orElse("must be an http or https URL without a user name or password"));
     }
   }
 }

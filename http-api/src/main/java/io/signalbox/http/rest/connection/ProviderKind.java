@@ -28,6 +28,7 @@ import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.run.SecretMarker;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.support.net.HostNameSyntax;
 import io.signalbox.text.credential.PlainCredentials;
 import java.net.URI;
 import java.time.Duration;
@@ -205,7 +206,9 @@ public record ProviderKind(ConnectionDirectory directory)
   static Optional<String> findUrlError(String text) {
     URI url = SecretOrigins.parseUrl(text).orElse(null);
     if (url == null || url.getPort() > 65_535 || text.length() > MAX_URL_LENGTH) {
-      return Optional.of("must be an http or https address, such as http://127.0.0.1:8000/v1");
+      return Optional.of(
+          HostNameSyntax.findUnderscore(text)
+              .orElse("must be an http or https address, such as http://127.0.0.1:8000/v1"));
     }
     boolean isPlain =
         url.getRawUserInfo() == null

@@ -80,4 +80,13 @@ class ConnectionParsingTest {
                 .text())
         .isEqualTo("one\ntwo ");
   }
+
+  @Test
+  void anUnderscoreIsNamedOnlyIfItIsInTheHost() {
+    assertThat(ProviderKind.findUrlError("http://my_llm:8000/v1").orElseThrow())
+        .contains("underscore");
+    assertThat(ProviderKind.findUrlError("http://my-llm:8000/v_1")).isEmpty();
+    assertThat(ProviderKind.findUrlError("http://a_b@my-llm/v1").orElseThrow())
+        .doesNotContain("underscore");
+  }
 }

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.typesafe.config.Config;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.support.net.HostNameSyntax;
 import io.signalbox.protocol.support.settings.SettingsBinder;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -35,7 +36,12 @@ public record ProviderSettings(
     models = Map.copyOf(models);
     if (baseUrl.getHost() == null
         || !Set.of("http", "https").contains(String.valueOf(baseUrl.getScheme()))) {
-      throw new IllegalArgumentException("base-url is not an http(s) address: " + baseUrl);
+      throw new IllegalArgumentException(
+          "base-url "
+              + HostNameSyntax.findUnderscore(baseUrl.toString())
+                  .orElse("is not an http(s) address")
+              + ": "
+              + baseUrl);
     }
     checkArgument(timeout.isPositive(), "timeout must be positive, not %s", timeout);
   }
