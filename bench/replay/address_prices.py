@@ -2,7 +2,7 @@
 
 import json
 import re
-from datetime import UTC, datetime
+from datetime import UTC, date, datetime, time
 from decimal import Decimal
 from pathlib import Path
 
@@ -49,7 +49,7 @@ def rate_above(rate: Decimal | TieredPrices, tokens: int) -> Decimal:
     return [rate.base, *(it.price for it in rate.tiers if it.start <= tokens)][-1] if isinstance(rate, TieredPrices) else rate
 
 
-def entry_of(model: ModelInfo, now: datetime) -> str | None:
+def fields_of(model: ModelInfo, now: datetime) -> str | None:
     """Returns nothing for a price that is zero, depends on the hour, or has a charge other than for text tokens."""
     if isinstance(model.prices, list) and any(it.constraint and not isinstance(it.constraint, StartDateConstraint) for it in model.prices):
         return None
@@ -62,7 +62,22 @@ def entry_of(model: ModelInfo, now: datetime) -> str | None:
 
     starts = sorted({it.start for rate in rates.values() if isinstance(rate, TieredPrices) for it in rate.tiers})
     tiers = ", ".join(f"{{ above = {start}, {fields(start)} }}" for start in starts)
-    return f"{{ {fields(0)}, tiers = [{tiers}] }}" if tiers else f"{{ {fields(0)} }}"
+    return f"{fields(0)}, tiers = [{tiers}]" if tiers else fields(0)
+
+
+def later_days(model: ModelInfo, now: datetime) -> list[date]:
+    constraints = [it.constraint for it in model.prices] if isinstance(model.prices, list) else []
+    return sorted(it.start_date for it in constraints if isinstance(it, StartDateConstraint) and it.start_date > now.date())
+
+
+def entry_of(model: ModelInfo, now: datetime) -> str | None:
+    """Keeps the prices that the source announces for later days."""
+    current = fields_of(model, now)
+    later = {day: fields_of(model, datetime.combine(day, time(), UTC)) for day in later_days(model, now)}
+    if current is None or None in later.values():
+        return None
+    changes = ", ".join(f'{{ from = "{day}", {it} }}' for day, it in later.items())
+    return f"{{ {current}, changes = [{changes}] }}" if changes else f"{{ {current} }}"
 
 
 def main() -> None:
@@ -71,6 +86,9 @@ def main() -> None:
     text = HEADER.format(day=now.date(), version=genai_prices.__version__)
     for provider in genai_prices.data.providers:
         address = address_of(provider)
+        for model in provider.models:
+            for day in later_days(model, now):
+                print(f"{provider.id}/{model.id} changes on {day}. If another list has it, add that change there.")
         if address is None or provider.id in LEFT_OUT:
             continue
         known = listed.get(LISTS.get(provider.id, provider.id), set())

@@ -20,6 +20,7 @@ import io.signalbox.http.HttpModule;
 import io.signalbox.http.HttpSettings;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.rest.ResourceKindRegistry;
+import io.signalbox.http.rest.ops.UnsafeState;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.access.SignOnServices;
 import io.signalbox.protocol.agent.SharedAgentServices;
@@ -27,6 +28,7 @@ import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.cluster.ClusterUpgrade;
 import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.connection.TenantConnectionSource;
+import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.outage.OutageSettings;
 import io.signalbox.protocol.reference.ExternalResources;
 import io.signalbox.protocol.reference.ResourceId;
@@ -269,11 +271,20 @@ final class NodeAssembly implements AutoCloseable {
             settings.agents().guardrails().credentials().keySet()),
         JournalLatency.of(system)::delay,
         health::areViewsBehind,
+        unsafeStates(node));
+  }
+
+  private Supplier<List<UnsafeState>> unsafeStates(ExtensionContext node) {
+    List<UnsafeState> atStart =
         NodeSafetyCheck.find(
             node.config(),
             ContentKeyStore.of(system.classicSystem()).isEnabled(),
             Runtime.version(),
-            ManagementFactory.getRuntimeMXBean().getInputArguments()));
+            ManagementFactory.getRuntimeMXBean().getInputArguments());
+    return () ->
+        Stream.concat(
+                atStart.stream(), NodeSafetyCheck.findOutdatedPrices(NodeClock.now()).stream())
+            .toList();
   }
 
   /**

@@ -4,11 +4,16 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
+import io.signalbox.agents.model.provider.ModelPriceTable;
 import io.signalbox.boot.cluster.ClusterFormation;
 import io.signalbox.boot.config.ClusterSettings;
 import io.signalbox.http.rest.ops.UnsafeState;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -17,6 +22,7 @@ final class NodeSafetyCheck {
   /** The first release without CVE-2026-114938. */
   private static final Runtime.Version FIXED_JAVA = Runtime.Version.parse("25.0.5.1");
 
+  private static final int MAX_PRICE_AGE_DAYS = 90;
   private static final String JAVA_MITIGATION = "-XX:-UseBASE64Intrinsics";
 
   /** The secrets that the examples and the manual publish. */
@@ -73,6 +79,21 @@ final class NodeSafetyCheck {
     String bound = config.getString("signalbox.cluster.bind-host");
     return !ClusterSettings.isLoopback(
         bound.isEmpty() ? config.getString("signalbox.cluster.host") : bound);
+  }
+
+  /** Finds the state that arises while a node runs. */
+  static Optional<UnsafeState> findOutdatedPrices(Instant now) {
+    LocalDate shipped = ModelPriceTable.shippedOn();
+    if (!LocalDate.ofInstant(now, ZoneOffset.UTC).isAfter(shipped.plusDays(MAX_PRICE_AGE_DAYS))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        UnsafeState.of(
+            "prices_outdated",
+            "The shipped model prices date from %s. If a provider has raised one since, budgets allow more than their amount."
+                .formatted(shipped),
+            "Upgrade Signalbox. Until then, import current prices with `signalbox models prices import`, or set your own.",
+            List.of()));
   }
 
   private static Stream<String> findSamples(String path, ConfigValue value) {

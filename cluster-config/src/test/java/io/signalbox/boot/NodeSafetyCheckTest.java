@@ -3,8 +3,10 @@ package io.signalbox.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.signalbox.agents.model.provider.ModelPriceTable;
 import io.signalbox.boot.cluster.ClusterFormation;
 import io.signalbox.http.rest.ops.UnsafeState;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -67,5 +69,15 @@ class NodeSafetyCheckTest {
         "a.secret = a-secret-for-this-example, b.secret = own, c = [{secret = your-client-secret}], d = null";
     assertThat(find(settings, true, "25.0.6").getFirst().subjects())
         .containsExactly("signalbox.a.secret", "signalbox.c.secret");
+  }
+
+  @Test
+  void theShippedPricesAreOutdatedAfterNinetyDays() {
+    var shipped = ModelPriceTable.shippedOn().atStartOfDay(ZoneOffset.UTC);
+
+    assertThat(NodeSafetyCheck.findOutdatedPrices(shipped.plusDays(90).toInstant())).isEmpty();
+    assertThat(NodeSafetyCheck.findOutdatedPrices(shipped.plusDays(91).toInstant()))
+        .hasValueSatisfying(
+            it -> assertThat(it.detail()).contains(shipped.toLocalDate().toString()));
   }
 }

@@ -76,7 +76,7 @@ public record HttpDependencies(
     ExternalResources externalResources,
     Supplier<Duration> journalLatency,
     BooleanSupplier areViewsBehind,
-    List<UnsafeState> unsafeStates) {
+    Supplier<List<UnsafeState>> unsafeStates) {
   /** Creates clients for the other modules that use the configured request timeout. */
   ModuleClients moduleClients(ActorSystem<?> system, HttpSettings settings) {
     ClientPolicy policy = new ClientPolicy(settings.askTimeout(), ProblemMapper::toProblem);

@@ -105,7 +105,7 @@ class QueuedRequestsTest {
               return Duration.ofSeconds(10);
             },
             () -> false,
-            List.of());
+            List::of);
     int port = TestHttpServer.listen(settings, slow).port();
     measured.await();
     return URI.create("http://127.0.0.1:" + port);

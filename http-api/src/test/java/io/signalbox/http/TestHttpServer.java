@@ -132,7 +132,7 @@ final class TestHttpServer {
         (_, _) -> Set.of(),
         () -> Duration.ZERO,
         () -> false,
-        List.of());
+        List::of);
   }
 
   /** A stand-in for a cluster that has nothing to finalize. */

@@ -17,11 +17,9 @@ import java.util.stream.Stream;
  * request costs nothing.
  *
  * @param schema whether the provider is asked to enforce the output schema
- * @param reasoning whether earlier reasoning and its signatures are sent back
  * @param refused the files that are left out because of their size, their number or an earlier call
  */
-record AgentPromptFeatures(
-    boolean schema, boolean reasoning, FileKinds files, Set<Attachment> refused) {
+record AgentPromptFeatures(boolean schema, FileKinds files, Set<Attachment> refused) {
   static final AgentPromptFeatures ALL = without(Set.of());
 
   /** OpenRouter answers 404 and llama.cpp 500 if a model takes no images. */
@@ -31,8 +29,6 @@ record AgentPromptFeatures(
       Pattern.compile(
           "(?i)schema|response.?format|text.?format|output.?(format|config)|json.?(mode|object)"
               + "|grammar|structured|response.?mime|\\bformat\\b");
-  private static final Pattern ABOUT_REASONING =
-      Pattern.compile("(?i)signature|encrypted.content|thinking.{0,3} block");
   private static final Pattern ABOUT_FILES =
       Pattern.compile(
           "(?i)image|media|\\bfile|document|pdf|audio|video|vision|modal|mime|base64|download"
@@ -101,7 +97,7 @@ record AgentPromptFeatures(
 
   /** Returns all features except these files. */
   static AgentPromptFeatures without(Set<Attachment> refused) {
-    return new AgentPromptFeatures(true, true, FileKinds.ALL, refused);
+    return new AgentPromptFeatures(true, FileKinds.ALL, refused);
   }
 
   Set<Attachment> sentFiles(ModelRequest request) {
@@ -128,13 +124,7 @@ record AgentPromptFeatures(
     }
     String text = error.errorText();
     if (schema && request.agent().outputSchema().isPresent() && ABOUT_SCHEMA.matcher(text).find()) {
-      return Optional.of(new AgentPromptFeatures(false, reasoning, files, refused));
-    }
-    if (reasoning
-        && ABOUT_REASONING.matcher(text).find()
-        && request.messages().stream()
-            .anyMatch(it -> it instanceof PromptMessage.Agent own && own.attached().isPresent())) {
-      return Optional.of(new AgentPromptFeatures(schema, false, files, refused));
+      return Optional.of(new AgentPromptFeatures(false, files, refused));
     }
     if (!ABOUT_FILES.matcher(text).find()) {
       return Optional.empty();
@@ -147,11 +137,9 @@ record AgentPromptFeatures(
     if (!excess.isEmpty()) {
       Set<Attachment> more =
           Stream.concat(refused.stream(), excess.stream()).collect(Collectors.toUnmodifiableSet());
-      return Optional.of(new AgentPromptFeatures(schema, reasoning, files, more));
+      return Optional.of(new AgentPromptFeatures(schema, files, more));
     }
-    return files
-        .next(candidates(request))
-        .map(it -> new AgentPromptFeatures(schema, reasoning, it, refused));
+    return files.next(candidates(request)).map(it -> new AgentPromptFeatures(schema, it, refused));
   }
 
   /** Files of about the same size are left out together, so that few attempts are needed. */

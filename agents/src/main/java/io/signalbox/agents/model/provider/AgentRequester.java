@@ -443,11 +443,7 @@ final class AgentRequester implements ProviderRequester {
         case PromptMessage.User it ->
             new Prompt.Turn(Prompt.Role.USER, content(it.text(), it.attachments(), files));
         case PromptMessage.Agent it ->
-            new Prompt.Turn(
-                Prompt.Role.ASSISTANT,
-                AgentAttachments.restore(
-                    features.reasoning() ? it : new PromptMessage.Agent(it.text(), it.calls()),
-                    names));
+            new Prompt.Turn(Prompt.Role.ASSISTANT, AgentAttachments.restore(it, names));
         case PromptMessage.Tool it -> new Prompt.Turn(Prompt.Role.USER, result(it, files));
       };
     }

@@ -97,6 +97,13 @@ final class ApiFallbacks {
     return error.isRejection(REFUSED) && ReasoningRejections.isMissing(error.errorText());
   }
 
+  /** Returns whether the provider cannot use the reasoning of earlier turns. */
+  static boolean refusesReasoning(ProviderCallException error) {
+    return lacksReasoning(error)
+        || (error.isRejection(Set.of(400, 404, 422))
+            && ReasoningRejections.isUnreadable(error.errorText()));
+  }
+
   /** Returns whether the server does not have the endpoint that was called. */
   static boolean lacksEndpoint(ProviderCallException error) {
     return error.isRejection(NO_SUCH_ENDPOINT);

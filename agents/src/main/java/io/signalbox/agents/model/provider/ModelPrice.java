@@ -8,6 +8,8 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import io.signalbox.protocol.llm.PriceOption;
 import io.signalbox.protocol.llm.Quantity;
+import java.time.DateTimeException;
+import java.time.LocalDate;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -25,13 +27,15 @@ import java.util.stream.Stream;
  * @param maxOutputTokens the length of the longest response that the model can produce
  * @param maxInputTokens the length of the longest prompt, which lists of models show
  * @param multipliers the factors by which options change the cost of all tokens, by option name
+ * @param changes the prices that replace this one, by their first day in UTC
  */
 public record ModelPrice(
     Map<String, Double> rates,
     List<Tier> tiers,
     Optional<Integer> maxOutputTokens,
     Optional<Integer> maxInputTokens,
-    Map<String, Double> multipliers) {
+    Map<String, Double> multipliers,
+    Map<LocalDate, ModelPrice> changes) {
   private static final int MAX_FACTOR = 100;
   private static final double MAX_RATE = 1_000_000;
 
@@ -47,6 +51,7 @@ public record ModelPrice(
   public ModelPrice {
     rates = complete(rates);
     multipliers = Map.copyOf(multipliers);
+    changes = Map.copyOf(changes);
     requireValid(
         "multipliers", multipliers, PriceOption.multiplied()::contains, PriceOption.multiplied());
     tiers = tiers.stream().sorted(Comparator.comparingLong(Tier::above)).toList();
@@ -68,7 +73,7 @@ public record ModelPrice(
 
   /** Creates a price that has only rates. */
   public ModelPrice(Map<String, Double> rates) {
-    this(rates, List.of(), Optional.empty(), Optional.empty(), Map.of());
+    this(rates, List.of(), Optional.empty(), Optional.empty(), Map.of(), Map.of());
   }
 
   /** Gives each kind of token without a rate the next more general one. */
@@ -108,39 +113,61 @@ public record ModelPrice(
 
   private static ModelPrice read(Config prices, String model) {
     try {
-      Config price = prices.getConfig(ConfigUtil.joinPath(model));
-      Map<String, Double> rates = readNumbers(price, "units");
-      requireValid("units", rates, Quantity.UNIT_NAME.asMatchPredicate(), Quantity.UNITS);
-      readNumbers(price, "rates")
-          .forEach(
-              (name, rate) -> {
-                checkArgument(
-                    Quantity.RATE_NAME.matcher(name).matches(),
-                    "rates cannot have %s. Use the name of a quantity without a key of its own, such as input/audio or web-search.",
-                    name);
-                rates.put(name, rate);
-              });
-      rates.putAll(
-          readRates(
-              price.hasPath("units") ? price.withFallback(NO_TOKEN_RATES) : price,
-              "max-input-tokens",
-              "max-output-tokens",
-              "tiers",
-              "multipliers",
-              "units",
-              "rates"));
-      return new ModelPrice(
-          rates,
-          price.hasPath("tiers")
-              ? price.getConfigList("tiers").stream().map(ModelPrice::readTier).toList()
-              : List.of(),
-          Optional.of("max-output-tokens").filter(price::hasPath).map(price::getInt),
-          Optional.of("max-input-tokens").filter(price::hasPath).map(price::getInt),
-          readNumbers(price, "multipliers"));
-    } catch (ConfigException | IllegalArgumentException e) {
+      return read(prices.getConfig(ConfigUtil.joinPath(model)));
+    } catch (ConfigException | DateTimeException | IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "prices.\"" + model + "\" is not a valid price. " + e.getMessage(), e);
     }
+  }
+
+  private static ModelPrice read(Config price) {
+    Map<String, Double> rates = readNumbers(price, "units");
+    requireValid("units", rates, Quantity.UNIT_NAME.asMatchPredicate(), Quantity.UNITS);
+    readNumbers(price, "rates")
+        .forEach(
+            (name, rate) -> {
+              checkArgument(
+                  Quantity.RATE_NAME.matcher(name).matches(),
+                  "rates cannot have %s. Use the name of a quantity without a key of its own, such as input/audio or web-search.",
+                  name);
+              rates.put(name, rate);
+            });
+    rates.putAll(
+        readRates(
+            price.hasPath("units") ? price.withFallback(NO_TOKEN_RATES) : price,
+            "max-input-tokens",
+            "max-output-tokens",
+            "tiers",
+            "multipliers",
+            "units",
+            "changes",
+            "rates"));
+    return new ModelPrice(
+        rates,
+        price.hasPath("tiers")
+            ? price.getConfigList("tiers").stream().map(ModelPrice::readTier).toList()
+            : List.of(),
+        Optional.of("max-output-tokens").filter(price::hasPath).map(price::getInt),
+        Optional.of("max-input-tokens").filter(price::hasPath).map(price::getInt),
+        readNumbers(price, "multipliers"),
+        readChanges(price));
+  }
+
+  /** A change keeps the keys that it leaves out. */
+  private static Map<LocalDate, ModelPrice> readChanges(Config price) {
+    Map<LocalDate, ModelPrice> changes = new HashMap<>();
+    Config current = price.withoutPath("changes");
+    LocalDate previous = LocalDate.MIN;
+    for (Config it :
+        price.hasPath("changes") ? price.getConfigList("changes") : List.<Config>of()) {
+      LocalDate from = LocalDate.parse(it.getString("from"));
+      checkArgument(from.isAfter(previous), "The changes must be in the order of their dates.");
+      checkArgument(!it.hasPath("changes"), "A change cannot have changes of its own.");
+      current = it.withoutPath("from").withFallback(current);
+      changes.put(from, read(current));
+      previous = from;
+    }
+    return changes;
   }
 
   private static Map<String, Double> readNumbers(Config price, String key) {
@@ -166,6 +193,24 @@ public record ModelPrice(
     return Quantity.TOKENS.stream()
         .filter(it -> it.equals(Quantity.INPUT) || it.equals(Quantity.OUTPUT) || config.hasPath(it))
         .collect(Collectors.toMap(it -> it, config::getDouble));
+  }
+
+  /** Returns the price that applies on this day. */
+  ModelPrice on(LocalDate day) {
+    var begun = changes.entrySet().stream().filter(it -> !it.getKey().isAfter(day));
+    return begun.max(Map.Entry.comparingByKey()).map(Map.Entry::getValue).orElse(this);
+  }
+
+  /** Returns whether the other price has the rates that a change has replaced by this day. */
+  boolean supersedes(ModelPrice other, LocalDate day) {
+    return !on(day).hasTextRatesOf(other)
+        && changes.keySet().stream()
+            .anyMatch(it -> !it.isAfter(day) && on(it.minusDays(1)).hasTextRatesOf(other));
+  }
+
+  private boolean hasTextRatesOf(ModelPrice other) {
+    return rate(Quantity.INPUT) == other.rate(Quantity.INPUT)
+        && rate(Quantity.OUTPUT) == other.rate(Quantity.OUTPUT);
   }
 
   /** Returns the base rate of a kind of token. */

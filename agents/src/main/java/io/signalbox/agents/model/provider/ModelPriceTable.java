@@ -7,7 +7,10 @@ import com.google.common.collect.Sets;
 import io.signalbox.protocol.llm.PriceOption;
 import io.signalbox.protocol.llm.Quantity;
 import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.quota.ModelFacts;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -48,11 +51,13 @@ public final class ModelPriceTable implements TenantPrices {
   private final Map<String, ProviderBilling> providers;
 
   /** Each call looks its model up several times. Callers choose the names, so their size counts. */
-  private final LoadingCache<String, ModelTariff> tariffs =
+  private final LoadingCache<TariffKey, ModelTariff> tariffs =
       CacheBuilder.newBuilder()
           .maximumWeight(1 << 18)
-          .<String, ModelTariff>weigher((model, _) -> 128 + model.length())
-          .build(CacheLoader.from(this::resolve));
+          .<TariffKey, ModelTariff>weigher((key, _) -> 128 + key.model().length())
+          .build(CacheLoader.from(it -> resolve(it.model(), it.day())));
+
+  private record TariffKey(String model, LocalDate day) {}
 
   private ModelPriceTable(
       Map<String, ModelPrice> byModel,
@@ -106,9 +111,18 @@ public final class ModelPriceTable implements TenantPrices {
         || ShippedModelPrices.BY_MODEL.containsKey(model);
   }
 
-  /** Returns what determines the cost of the model's calls. */
+  /** Returns what determines the cost of the model's calls today. */
   public ModelTariff tariff(String model) {
-    return tariffs.getUnchecked(model);
+    return tariff(model, LocalDate.ofInstant(NodeClock.now(), ZoneOffset.UTC));
+  }
+
+  ModelTariff tariff(String model, LocalDate day) {
+    return tariffs.getUnchecked(new TariffKey(model, day));
+  }
+
+  /** Returns the day on which the shipped prices were read from their sources. */
+  public static LocalDate shippedOn() {
+    return ShippedModelPrices.READ_ON;
   }
 
   private Stream<ModelPrice> known(String model) {
@@ -116,11 +130,11 @@ public final class ModelPriceTable implements TenantPrices {
     return tariff.isEstimate() ? Stream.empty() : tariff.prices().stream();
   }
 
-  private ModelTariff resolve(String model) {
+  private ModelTariff resolve(String model, LocalDate day) {
     ProviderBilling provider = billing(providerOf(model));
-    List<ModelPrice> known = candidates(model).toList();
+    List<ModelPrice> known = candidates(model, day).map(it -> it.on(day)).toList();
     boolean isEstimate = known.isEmpty() && provider.isHosted();
-    var prices = isEstimate ? List.of(estimate(realName(model))) : known;
+    var prices = isEstimate ? List.of(estimate(realName(model), day)) : known;
     return new ModelTariff(
         prices, isEstimate, own(model).findAny().isPresent(), provider.region().isPresent());
   }
@@ -282,7 +296,7 @@ public final class ModelPriceTable implements TenantPrices {
   }
 
   /** Returns the entries that match the model, in order of precedence. */
-  private Stream<ModelPrice> candidates(String model) {
+  private Stream<ModelPrice> candidates(String model, LocalDate day) {
     String provider = providerOf(model);
     ProviderBilling billing = billing(provider);
     List<String> names = ShippedModelPrices.namesOf(billing.kind(), realName(model));
@@ -291,24 +305,28 @@ public final class ModelPriceTable implements TenantPrices {
     Stream<ModelPrice> listed =
         Stream.of(provider, billing.vendor(), billing.kind())
             .distinct()
-            .flatMap(list -> regionalFirst.stream().flatMap(it -> listed(list + "/" + it)));
+            .flatMap(list -> regionalFirst.stream().flatMap(it -> listed(list + "/" + it, day)));
     return Stream.concat(
         Stream.concat(own(model), listed), ShippedModelPrices.findAt(billing.address(), names));
   }
 
-  private ModelPrice estimate(String name) {
+  private ModelPrice estimate(String name, LocalDate day) {
     List<String> names = ShippedModelPrices.namesOf("", name);
     return MAKERS.stream()
-        .flatMap(maker -> names.stream().flatMap(it -> listed(maker + "/" + it)))
+        .flatMap(maker -> names.stream().flatMap(it -> listed(maker + "/" + it, day)))
+        .map(it -> it.on(day))
         .filter(it -> !it.isFree())
         .findFirst()
         .orElse(name.contains("embed") ? CAUTIOUS_EMBEDDING : CAUTIOUS);
   }
 
-  private Stream<ModelPrice> listed(String name) {
+  /** An imported list has no dates, so its price yields if it is known to have ended. */
+  private Stream<ModelPrice> listed(String name, LocalDate day) {
+    Optional<ModelPrice> shipped = Optional.ofNullable(ShippedModelPrices.BY_MODEL.get(name));
     return Stream.concat(
-        Stream.ofNullable(imported.get(name)),
-        Stream.ofNullable(ShippedModelPrices.BY_MODEL.get(name)));
+        Stream.ofNullable(imported.get(name))
+            .filter(it -> shipped.filter(dated -> dated.supersedes(it, day)).isEmpty()),
+        shipped.stream());
   }
 
   private String realName(String model) {

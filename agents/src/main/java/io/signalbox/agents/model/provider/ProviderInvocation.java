@@ -93,6 +93,13 @@ final class ProviderInvocation {
         ModelReply reply = it.reply().withUsage(withDetails(it.reply().usage(), it.body()));
         return new ReceivedResponse(it.api(), it.body(), reply, it.bytes());
       }
+    } catch (ProviderCallException e) {
+      // An error within a response may follow paid work, so only the next attempt is adjusted.
+      if (reader.isPresent() && ReasoningRejections.isUnreadable(e.errorText())) {
+        new RequestAdjuster(reader.get().calledApi(), requester, refusals)
+            .markUnreadable(sent.orElseThrow());
+      }
+      throw e;
     } catch (IOException | RuntimeException e) {
       throw connection.explain(e, () -> unfinishedUsage(operation, e, startedAt));
     }
@@ -200,7 +207,7 @@ final class ProviderInvocation {
   /** Bedrock answers 403 to cache points for a model that has no cache. */
   private static boolean isAdjustable(ProviderOperation operation, ProviderCallException error) {
     return error.isRejection(MALFORMED)
-        || ApiFallbacks.lacksReasoning(error)
+        || ApiFallbacks.refusesReasoning(error)
         || (operation.api() == ModelApi.BEDROCK && error.isRejection(Set.of(403)));
   }
 
@@ -240,9 +247,8 @@ final class ProviderInvocation {
      */
     RawJson prepare(RawJson written) {
       RawJson body = written;
-      Set<String> refused = known.reasoning();
-      if (!refused.isEmpty()) {
-        body = withoutReasoning(body.tree(), refused::contains).map(RawJson::of).orElse(body);
+      if (known.hasReasoning()) {
+        body = withoutReasoning(body.tree(), known::hasReasoning).map(RawJson::of).orElse(body);
       }
       for (RefusalCache.Adjustment it : known.adjustments()) {
         if (it.appliesTo(api, body)) {
@@ -260,15 +266,12 @@ final class ProviderInvocation {
       ObjectNode tree = body.tree();
       rejected.add(tree);
       errors.add(error);
-      if (ReasoningRejections.isMissing(error.errorText())
-          || (known.isRouted() && ReasoningRejections.isUnreadable(error.errorText()))) {
-        // The error does not say which reasoning another deployment wrote.
-        Predicate<String> dropsAll =
-            digest -> {
-              unreadable.add(digest);
-              return true;
-            };
-        return RawJson.of(withoutReasoning(tree, dropsAll).orElseThrow(() -> error));
+      // The error does not say which reasoning is at fault, so all of it goes.
+      if (ApiFallbacks.refusesReasoning(error)) {
+        Optional<ObjectNode> remaining = withoutReasoning(tree, _ -> true);
+        if (remaining.isPresent()) {
+          return RawJson.of(remaining.get());
+        }
       }
       ObjectNode adjusted = adjust(tree, error.errorText()).orElseThrow(() -> error);
       if (rejected.contains(adjusted)) {
@@ -276,6 +279,10 @@ final class ProviderInvocation {
       }
       learned.add(RefusalCache.Adjustment.of(api, error.errorText(), tree, adjusted));
       return RawJson.of(adjusted);
+    }
+
+    void markUnreadable(RawJson body) {
+      withoutReasoning(body.tree(), _ -> true).ifPresent(_ -> known.addReasoning(unreadable));
     }
 
     /** Remembers the changes, now that the provider has accepted the request. */
@@ -289,8 +296,16 @@ final class ProviderInvocation {
           .or(() -> requester.adjust(api, body, errorText));
     }
 
-    private Optional<ObjectNode> withoutReasoning(ObjectNode body, Predicate<String> digests) {
-      return ReasoningRejections.remove(api, body, digests, requester.losses());
+    private Optional<ObjectNode> withoutReasoning(ObjectNode body, Predicate<String> isRefused) {
+      Predicate<String> selectAndNote =
+          digest -> {
+            boolean isSelected = isRefused.test(digest);
+            if (isSelected) {
+              unreadable.add(digest);
+            }
+            return isSelected;
+          };
+      return ReasoningRejections.remove(api, body, selectAndNote, requester.losses());
     }
   }
 }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import com.google.common.collect.Sets;
 import io.signalbox.agents.model.provider.descriptor.ProviderSettings;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.RawJson;
@@ -28,8 +27,9 @@ final class RefusalCache {
   private static final int MAX_ADJUSTMENTS = 8;
   private static final int MAX_WEIGHT = 16 << 20;
   private static final int ENTRY_WEIGHT = 512;
-  private static final int DIGEST_WEIGHT = 128;
+  private static final int REASONING_WEIGHT = 256;
   private static final Duration LIFETIME = Duration.ofMinutes(15);
+  private static final Duration REASONING_LIFETIME = Duration.ofHours(1);
 
   /** These fields differ in every request, so they do not decide whether a refusal applies. */
   private static final Set<String> CONTENT =
@@ -47,12 +47,10 @@ final class RefusalCache {
               (_, all) -> all.stream().mapToInt(Adjustment::weight).sum())
           .expireAfterWrite(LIFETIME)
           .build();
-  private final Cache<ThreadKey, Set<String>> reasoning =
+  private final Cache<ReasoningKey, Boolean> reasoning =
       CacheBuilder.newBuilder()
-          .maximumWeight(MAX_WEIGHT)
-          .<ThreadKey, Set<String>>weigher(
-              (_, digests) -> ENTRY_WEIGHT + DIGEST_WEIGHT * digests.size())
-          .expireAfterAccess(LIFETIME)
+          .maximumSize(MAX_WEIGHT / REASONING_WEIGHT)
+          .expireAfterWrite(REASONING_LIFETIME)
           .build();
 
   /**
@@ -69,7 +67,11 @@ final class RefusalCache {
       Optional<ModelApi> client,
       boolean hasTools) {}
 
-  private record ThreadKey(String tenant, String thread, ModelRoute.Target target) {}
+  /**
+   * An entry with an empty digest says that the model has refused some of the caller's reasoning.
+   */
+  private record ReasoningKey(
+      String tenant, String caller, ModelRoute.Target target, String digest) {}
 
   /**
    * An error after which a request was changed and then accepted.
@@ -110,25 +112,15 @@ final class RefusalCache {
     var key =
         new Key(
             tenant, deployment.caller(), route, deployment.target(), settings, client, hasTools);
-    var thread = deployment.thread().map(it -> new ThreadKey(tenant, it, deployment.target()));
-    return new Refusals(key, thread, deployment.isRouted());
+    return new Refusals(key);
   }
 
   /** What one model has refused of the requests of one caller. */
   final class Refusals {
     private final Key key;
-    private final Optional<ThreadKey> thread;
-    private final boolean isRouted;
 
-    private Refusals(Key key, Optional<ThreadKey> thread, boolean isRouted) {
+    private Refusals(Key key) {
       this.key = key;
-      this.thread = thread;
-      this.isRouted = isRouted;
-    }
-
-    /** Returns whether another model of a route may have answered earlier turns. */
-    boolean isRouted() {
-      return isRouted;
     }
 
     /** Returns the API that answered after the first choice was refused. */
@@ -157,15 +149,24 @@ final class RefusalCache {
       }
     }
 
-    /** Returns the digests of the thread's encrypted reasoning that the model cannot read. */
-    Set<String> reasoning() {
-      return thread.map(reasoning::getIfPresent).orElse(Set.of());
+    boolean hasReasoning() {
+      return hasReasoning("");
+    }
+
+    /** Returns whether the model has refused the reasoning that has this digest. */
+    boolean hasReasoning(String digest) {
+      return reasoning.getIfPresent(keyOf(digest)) != null;
     }
 
     void addReasoning(Set<String> digests) {
       if (!digests.isEmpty()) {
-        thread.ifPresent(it -> reasoning.put(it, Set.copyOf(Sets.union(reasoning(), digests))));
+        digests.forEach(it -> reasoning.put(keyOf(it), true));
+        reasoning.put(keyOf(""), true);
       }
+    }
+
+    private ReasoningKey keyOf(String digest) {
+      return new ReasoningKey(key.tenant(), key.caller(), key.target(), digest);
     }
   }
 }

@@ -59,6 +59,10 @@ final class ResponseReader {
     this.calledApi = operation.api();
   }
 
+  ModelApi calledApi() {
+    return calledApi;
+  }
+
   /** Returns the estimated usage of a stream that broke off. */
   Optional<TokenUsage> partialUsage() {
     return stream.map(it -> UsageEstimator.ofPartialReply(it.reply(), requester::inputTokens));

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigUtil;
 import io.signalbox.protocol.quota.ModelFacts;
+import java.time.LocalDate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,6 +19,9 @@ import java.util.stream.Stream;
 final class ShippedModelPrices {
   private static final String HOSTS = "hosts";
   private static final Map<String, String> VENDORS_BY_HOST = new HashMap<>();
+
+  /** The day on which the oldest part of the lists was read from its source. */
+  static final LocalDate READ_ON = LocalDate.of(2026, 12, 26);
 
   /** The prices, keyed by {@code provider/model}. */
   static final Map<String, ModelPrice> BY_MODEL = load();

@@ -96,7 +96,8 @@ public final class StoredProviderPrices implements TenantPrices {
             .toList(),
         price.maxOutputTokens(),
         price.maxInputTokens(),
-        price.multipliers().orElse(Map.of()));
+        price.multipliers().orElse(Map.of()),
+        Map.of());
   }
 
   private static Map<String, Double> toRates(ProviderDefinition.Price price) {

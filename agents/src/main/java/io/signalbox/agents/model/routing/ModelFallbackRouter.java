@@ -163,8 +163,7 @@ public final class ModelFallbackRouter {
         ModelRoute.Target target = targets.get(i);
         Attempt attempt =
             new Attempt(
-                new Deployment(
-                    route, target, routingRequest.caller(), routingRequest.affinity().thread()),
+                new Deployment(route, target, routingRequest.caller()),
                 attempts.size() + 1,
                 targets.stream().skip(i + 1L).findFirst(),
                 ModelTimeouts.of(route, i + 1 < targets.size(), routingRequest.deadline()));

@@ -132,14 +132,17 @@ class AgentPromptEncodingTest {
         SCHEMA);
     is(body, "/reasoning", "{'effort':'high'}");
     assertThat(body.has("temperature")).isFalse();
-    is(body, "/input/0/content/1/image_url", "'data:image/png;base64,%s'", PHOTO);
+    is(body, "/input/0/role", "'developer'");
+    assertThat(body.has("instructions")).isFalse();
+    is(encode(codec, ModelApi.RESPONSES, "qwen4", SAMPLES), "/input/0/role", "'system'");
+    is(body, "/input/1/content/1/image_url", "'data:image/png;base64,%s'", PHOTO);
     is(
         body,
-        "/input/0/content/2",
+        "/input/1/content/2",
         "{'type':'input_file','filename':'q3.pdf','file_data':'data:application/pdf;base64,%s'}",
         PDF);
-    is(body, "/input/2/output/1/type", "'input_image'");
-    is(body, "/input/2/output/1/image_url", "'data:image/png;base64,%s'", SCREENSHOT);
+    is(body, "/input/3/output/1/type", "'input_image'");
+    is(body, "/input/3/output/1/image_url", "'data:image/png;base64,%s'", SCREENSHOT);
     is(encode(codec, ModelApi.RESPONSES, "gpt-4.1", SAMPLES), "/temperature", "0.5");
   }
 

@@ -112,6 +112,28 @@ class AnthropicModelTest extends HttpProviderContract {
   }
 
   @Test
+  void anAgentsRefusedThinkingIsLeftOut() throws InterruptedException {
+    server
+        .willAnswer(400, "{\"error\":{\"message\":\"Invalid `signature` in `thinking` block.\"}}")
+        .willAnswer(200, textBody());
+    JsonNode stored =
+        ModelRequestFixtures.json("[{'type':'thinking','thinking':'hm','signature':'c2ln'}]");
+    List<PromptMessage> messages =
+        List.of(
+            new PromptMessage.User("Go"),
+            new PromptMessage.Agent("I look.", List.of(), Optional.of(stored)),
+            new PromptMessage.User("More"));
+
+    assertThat(
+            ask(
+                Duration.ofSeconds(10),
+                ModelRequestFixtures.request(request().agent(), 2, messages)))
+        .isInstanceOf(ModelAnswer.Text.class);
+    assertThat(server.got.take().text()).contains("c2ln");
+    assertThat(server.got.take().text()).contains("I look.").doesNotContain("c2ln");
+  }
+
+  @Test
   void anAgentAsksForCachingUnlessItsOptionsSayOtherwise() throws InterruptedException {
     JsonNode cached = sent().body();
     assertThat(cached.path("system").toString()).contains("cache_control");

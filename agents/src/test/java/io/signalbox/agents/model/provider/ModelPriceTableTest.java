@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.protocol.llm.PriceOption;
 import io.signalbox.protocol.llm.TokenUsage;
+import java.time.LocalDate;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -125,6 +127,8 @@ class ModelPriceTableTest {
           """
           input = 1, output = 1, cached_input = 1 | "cached_input" is unknown
           input = 1 | output
+          input = 1, output = 1, changes = [{ from = soon }] | soon
+          input = 1, output = 1, changes = [{ from = "2027-02-01" }, { from = "2027-01-01" }] | order
           input = 1, output = 1, rates { input = 2 } | rates cannot have input
           input = 1, output = 1, reasoning = -1 | at least 0
           input = 1, output = 1, max-output-tokens = 0 | max-output-tokens
@@ -143,5 +147,36 @@ class ModelPriceTableTest {
 
     assertThat(FULL.tariff("p/m")).isSameAs(first);
     assertThat(changed.costMicros("p/m", TokenUsage.of(1, 1))).contains(3L);
+  }
+
+  @Test
+  void aChangeAppliesFromItsDayAndKeepsWhatItLeavesOut() {
+    ModelPriceTable own =
+        table(
+            """
+            "p/m" { input = 1, output = 2
+                    changes = [{ from = "2027-02-01", input = 3 }, { from = "2027-03-01", output = 4 }] }
+            """);
+
+    assertThat(rates(own, "p/m", "2027-01-31")).containsExactly(1.0, 2.0);
+    assertThat(rates(own, "p/m", "2027-02-01")).containsExactly(3.0, 2.0);
+    assertThat(rates(own, "p/m", "2027-03-01")).containsExactly(3.0, 4.0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"gemini/gemini-3.8-flash", "vertex/gemini-3.6-flash"})
+  void anIntroductoryPriceEndsAlsoInAnImportedList(String model) {
+    var stale = SHIPPED.plus(Map.of(), Map.of(model, new ModelPrice(0.75, 3.75)), Map.of());
+    var newer = SHIPPED.plus(Map.of(), Map.of(model, new ModelPrice(1, 5)), Map.of());
+
+    assertThat(rates(SHIPPED, model, "2026-12-31")).containsExactly(0.75, 3.75);
+    assertThat(rates(SHIPPED, model, "2027-01-01")).containsExactly(1.5, 7.5);
+    assertThat(rates(stale, model, "2027-01-01")).containsExactly(1.5, 7.5);
+    assertThat(rates(newer, model, "2027-01-01")).containsExactly(1.0, 5.0);
+  }
+
+  private static List<Double> rates(ModelPriceTable table, String model, String day) {
+    ModelPrice price = table.tariff(model, LocalDate.parse(day)).prices().getFirst();
+    return List.of(price.rate("input"), price.rate("output"));
   }
 }

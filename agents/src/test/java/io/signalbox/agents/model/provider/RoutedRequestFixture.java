@@ -33,6 +33,7 @@ abstract class RoutedRequestFixture {
           """
               .formatted(server.at("")));
   String caller = "alice";
+  boolean isDirect;
   String routeOptions = "";
   String targetOptions = "";
 
@@ -65,7 +66,9 @@ abstract class RoutedRequestFixture {
     return models.forward(
         new ProviderCall(
             "tenant",
-            new Deployment(route, route.models().getFirst(), caller, Optional.of("thread")),
+            isDirect
+                ? Deployment.direct(model)
+                : new Deployment(route, route.models().getFirst(), caller),
             ProviderCalls.request(api, body),
             new ResponseIdentity("id", "r", Instant.EPOCH),
             ModelTimeouts.NONE,

@@ -7,10 +7,17 @@ import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.model.ChatFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a request changes for a model's limits, its refusals and the options of its route. */
 class RoutedRequestsTest extends RoutedRequestFixture {
+  private static final String STALE =
+      "messages.1.content.0: Invalid `signature` in `thinking` block.";
+
   @Test
   void aKnownOutputLimitIsKeptAndReported() {
     answer(COMPLETION);
@@ -109,6 +116,56 @@ class RoutedRequestsTest extends RoutedRequestFixture {
     assertThat(next).hasSize(1);
     assertThat(next.getFirst().findValuesAsText("encrypted_content")).containsExactly("west");
     assertThat(next.getFirst().findValuesAsText("id")).containsExactly("fc_west");
+  }
+
+  private static String thinkingTurns(String options, String... signatures) {
+    String turn =
+        "{'role':'assistant','content':[{'type':'thinking','thinking':'','signature':'%s'},{'type':'text','text':'So.'}]},{'role':'user','content':'More'}";
+    return Stream.of(signatures)
+        .map(turn::formatted)
+        .collect(
+            Collectors.joining(
+                ",",
+                "{" + options + "'max_tokens':9,'messages':[{'role':'user','content':'Go'},",
+                "]}"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "'stream':true,"})
+  void aDirectModelLosesStaleThinkingOnceAndKeepsNewThinking(String options) {
+    isDirect = true;
+    refuse(STALE);
+    answer(MESSAGE, MESSAGE);
+
+    assertThat(sent("anthropic/own", ModelApi.ANTHROPIC, thinkingTurns(options, "old")))
+        .extracting(it -> it.findValuesAsText("signature"))
+        .containsExactly(List.of("old"), List.of());
+    assertThat(sent("anthropic/own", ModelApi.ANTHROPIC, thinkingTurns(options, "old", "new")))
+        .extracting(it -> it.findValuesAsText("signature"))
+        .containsExactly(List.of("new"));
+  }
+
+  @Test
+  void thinkingThatIsRefusedWithinAStreamIsLeftOutOfTheNextAttempt() {
+    String request = thinkingTurns("'stream':true,", "old");
+    answer("event: error\ndata: {'type':'error','error':{'message':'" + STALE + "'}}\n\n", MESSAGE);
+
+    ProviderCalls.failed(forward("anthropic/own", ModelApi.ANTHROPIC, request));
+    assertThat(
+            sent("anthropic/own", ModelApi.ANTHROPIC, request).getFirst().findValues("signature"))
+        .isEmpty();
+  }
+
+  @Test
+  void aClientThatAsksForTheRefusalOfStaleThinkingGetsIt() {
+    isDirect = true;
+    refuse(STALE);
+    String options =
+        "'thinking':{'type':'adaptive','block_binding':{'prefix_mismatch_behavior':'error'}},";
+
+    ProviderCalls.failed(
+        forward("anthropic/own", ModelApi.ANTHROPIC, thinkingTurns(options, "old")));
+    assertThat(server.got).hasSize(1);
   }
 
   @Test

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Lists the unsafe states of a tenant to its administrators.
@@ -31,7 +32,7 @@ import java.util.Optional;
  * @param ofNode the states of this node, which concern all tenants and are shown only to operators
  */
 public record UnsafeStateRoutes(
-    ModuleClients modules, PersonDirectory people, List<UnsafeState> ofNode) {
+    ModuleClients modules, PersonDirectory people, Supplier<List<UnsafeState>> ofNode) {
   private static final int PAGE_SIZE = 200;
 
   public List<HttpEndpoint> endpoints() {
@@ -81,7 +82,7 @@ public record UnsafeStateRoutes(
       states.add(UnsafeState.of("schedule_of_offboarded_person", problem, remedy, schedules));
     }
     if (call.caller().operator()) {
-      states.addAll(ofNode);
+      states.addAll(ofNode.get());
     }
     return ApiResponse.ok(Map.of("items", states));
   }

@@ -77,17 +77,11 @@ final class ResponsesRequestWriter {
 
   private void writeConversation(Prompt prompt) {
     List<Prompt.Turn> turns = new ArrayList<>(prompt.turns());
-    // The input must not be empty, and in JSON mode the input itself must mention JSON.
-    boolean jsonMode = prompt.options().format().filter(it -> it.schema().isEmpty()).isPresent();
-    if (turns.isEmpty() || jsonMode) {
-      turns.addFirst(new Prompt.Turn(Prompt.Role.SYSTEM, List.copyOf(prompt.system())));
-    } else if (!prompt.system().isEmpty()) {
-      var texts = prompt.system().stream().map(ContentBlock.Text::text);
-      request.put("instructions", texts.collect(Collectors.joining("\n\n")));
-      prompt.system().forEach(it -> reportCache(it.cache()));
-    }
+    // From GPT-6.2 on, the field `instructions` is outside the cached prefix.
+    turns.addFirst(new Prompt.Turn(Prompt.Role.SYSTEM, List.copyOf(prompt.system())));
     reportCache(prompt.options().cache());
-    if (jsonMode) {
+    // In JSON mode, the input must mention JSON.
+    if (prompt.options().format().filter(it -> it.schema().isEmpty()).isPresent()) {
       turns.addFirst(
           new Prompt.Turn(
               Prompt.Role.SYSTEM, List.of(new ContentBlock.Text("Reply with one JSON object."))));
@@ -161,7 +155,11 @@ final class ResponsesRequestWriter {
     ObjectNode message = typed("message");
     add(
         switch (role) {
-          case SYSTEM -> message.put("role", "developer").set("content", parts);
+          case SYSTEM -> {
+            // The chat templates of other makers' models may know only a leading system message.
+            boolean isTemplated = input.isEmpty() && support == ReasoningSupport.UNKNOWN;
+            yield message.put("role", isTemplated ? "system" : "developer").set("content", parts);
+          }
           case USER -> message.put("role", "user").set("content", parts);
           case ASSISTANT -> {
             if (!parts.valueStream().allMatch(it -> it.has("text"))) {

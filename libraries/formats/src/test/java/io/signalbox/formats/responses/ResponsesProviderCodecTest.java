@@ -71,13 +71,14 @@ class ResponsesProviderCodecTest {
   void aRequestInTheCodecsOwnFormIsWrittenAsItWasRead() {
     String request =
         """
-        {model:'gpt-5', instructions:'i', store:false, include:['reasoning.encrypted_content'],
+        {model:'gpt-5', store:false, include:['reasoning.encrypted_content'],
          max_output_tokens:70, reasoning:{effort:'low', summary:'auto'}, service_tier:'flex',
          text:{verbosity:'low', format:{type:'json_schema', name:'n', strict:true, schema:{}}},
          tools:[{type:'function', name:'f', description:'d', strict:false,
                  parameters:{type:'object', properties:{}}}, {type:'web_search'}],
          tool_choice:{type:'function', name:'f'}, parallel_tool_calls:false,
-         input:[{type:'message', role:'user', content:[{type:'input_text', text:'a'},
+         input:[{type:'message', role:'developer', content:[{type:'input_text', text:'i'}]},
+                {type:'message', role:'user', content:[{type:'input_text', text:'a'},
                   {type:'input_file', filename:'a.pdf', file_data:'data:application/pdf;base64,AA'},
                   {type:'input_file', file_url:'https://example.com/a'}, {type:'input_file', file_id:'f1'}]},
                 {type:'reasoning', id:'rs_1', summary:[{type:'summary_text', text:'s'}], encrypted_content:'e|f'},
