@@ -28,8 +28,9 @@ final class ApprovalsCommand extends PageCommand {
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
-    if (id.isPresent()) {
-      String fullId = new ShortIdResolver(client).approval(id.get());
+    var ids = new ShortIdResolver(client);
+    if (id.isPresent() && !ids.isListVerb("/v1/approvals/", id.get())) {
+      String fullId = ids.approval(id.get());
       JsonNode approval = client.get("/v1/approvals/" + CliPathEncoder.encode(fullId));
       if (isJsonOutput()) {
         printJson(approval);

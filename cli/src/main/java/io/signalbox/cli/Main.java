@@ -34,7 +34,8 @@ public final class Main {
       var command = Stream.of(args).skip(1).takeWhile(it -> !it.startsWith("-"));
       return run(Stream.concat(command, Stream.of("--help")).toArray(String[]::new));
     }
-    return SignalboxCommand.parserFor(List.of(args))
+    List<String> words = SignalboxCommand.expandList(List.of(args));
+    return SignalboxCommand.parserFor(words)
         .setExpandAtFiles(
             false) // @FILE names a run's input, so picocli must not expand it into arguments.
         .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
@@ -45,7 +46,7 @@ public final class Main {
               printFailure(failure);
               return command.getCommandSpec().exitCodeOnExecutionException();
             })
-        .execute(args);
+        .execute(words.toArray(String[]::new));
   }
 
   /** Refuses an unknown command, which picocli ignores when help is requested. */

@@ -30,8 +30,9 @@ final class RunsCommand extends PageCommand {
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
-    if (run.isPresent()) {
-      JsonNode details = client.get(new ShortIdResolver(client).runPath(run.get()));
+    var ids = new ShortIdResolver(client);
+    if (run.isPresent() && !ids.isListVerb("/v1/runs/", run.get())) {
+      JsonNode details = client.get(ids.runPath(run.get()));
       return show(details, () -> print(details, out));
     }
     Optional<String> hidden = Optional.of("true").filter(_ -> all);

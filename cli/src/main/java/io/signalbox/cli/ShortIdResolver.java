@@ -35,6 +35,11 @@ record ShortIdResolver(GatewayClient client) {
         : text;
   }
 
+  /** Returns whether the word is the verb {@code list}. An item with that ID takes precedence. */
+  boolean isListVerb(String collection, String word) {
+    return word.equals("list") && isMissing(collection, word);
+  }
+
   /** Returns the API path of the run that the text names. */
   String runPath(String text) throws CliException {
     return "/v1/runs/" + CliPathEncoder.encode(run(text));

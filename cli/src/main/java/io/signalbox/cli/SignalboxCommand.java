@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -53,6 +54,22 @@ import picocli.CommandLine.ParameterException;
     customSynopsis = "signalbox COMMAND [SUBCOMMAND] [--help]",
     footer = "To work on Signalbox itself, use build, test, package and bench.")
 final class SignalboxCommand {
+  /** These nouns are kinds of resources. */
+  private static final Set<String> KINDS = Set.of("agents", "tools", "workflows");
+
+  /** These commands print their list when they stand alone, and take no ID. */
+  private static final Set<String> LISTS =
+      Set.of(
+          "audit",
+          "people",
+          "secrets",
+          "teams",
+          "models prices",
+          "models providers",
+          "resources templates",
+          "tools actions",
+          "workflows schedules");
+
   private final List<Noun> nouns = new ArrayList<>();
 
   private SignalboxCommand() {
@@ -100,6 +117,22 @@ final class SignalboxCommand {
     var completion = CommandSpec.forAnnotatedObject(new GenerateCompletion()).name("completion");
     completion.usageMessage().description("Load it with: source <(signalbox completion)");
     noun(completion, "Print the completion script for bash and zsh.");
+  }
+
+  /** Replaces {@code NOUN list} with the command that prints that list, if it is another one. */
+  static List<String> expandList(List<String> args) {
+    int verb = args.indexOf("list");
+    if (verb < 1) {
+      return args;
+    }
+    List<String> before = args.subList(0, verb);
+    String noun = String.join(" ", before);
+    if (!KINDS.contains(noun) && !LISTS.contains(noun)) {
+      return args;
+    }
+    var words = new ArrayList<>(KINDS.contains(noun) ? List.of("resources", "list", noun) : before);
+    words.addAll(args.subList(verb + 1, args.size()));
+    return words;
   }
 
   /** Returns a parser with only the commands that these arguments need, which starts faster. */
