@@ -90,6 +90,15 @@ class DryRunJourney implements ApiDocumentScenarios {
   }
 
   @Test
+  void anEmptyListOfEventsReachesTheTimeout() throws Exception {
+    String waits = "- hear: {listen: {to: {one: {with: {type: paid}}}}, timeout: {after: P1D}}";
+
+    assertThat(tried(waits, "[{task: hear, events: []}]").at("/error/status").asInt())
+        .isEqualTo(408);
+    assertThat(tried(waits, "[]").has("error")).isFalse();
+  }
+
+  @Test
   void policiesApplyAsInARealRun() throws Exception {
     client
         .put("/v1/policies/house", "{rules: [{id: never, effect: deny, tools: [echo]}]}")

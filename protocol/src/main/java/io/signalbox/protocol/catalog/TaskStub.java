@@ -15,7 +15,8 @@ import java.util.Optional;
  * @param decision the decision of the task's approvers
  * @param reason their comment
  * @param data the fields that they change
- * @param events the events that arrive, in order, while the task listens
+ * @param events the events that arrive, in order, while the task listens. An empty list lets its
+ *     timeout pass.
  */
 public record TaskStub(
     String task,
@@ -24,10 +25,10 @@ public record TaskStub(
     Optional<Decision> decision,
     Optional<String> reason,
     Optional<JsonNode> data,
-    List<CloudEvent> events) {
+    Optional<List<CloudEvent>> events) {
 
   public TaskStub {
-    events = List.copyOf(events);
+    events = events.map(List::copyOf);
   }
 
   /** The response to an approval request. {@code NOBODY} lets the request expire. */

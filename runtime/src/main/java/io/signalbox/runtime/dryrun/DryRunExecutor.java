@@ -319,12 +319,12 @@ public final class DryRunExecutor {
     }
 
     private List<RunInput.Delivered> events(RunEvent.ListenStarted listen) {
-      var stub = next(listen.task(), "events", it -> !it.events().isEmpty());
-      List<CloudEvent> events = stub.map(TaskStub::events).orElse(List.of());
+      var stub = next(listen.task(), "events", it -> it.events().isPresent());
+      List<CloudEvent> events = stub.flatMap(TaskStub::events).orElse(List.of());
       JsonNode filter = Json.tree(listen.filter().with());
       recordRequest(
           listen.id(),
-          new ExternalRequest(listen.task(), "events", "an event", filter, !events.isEmpty()));
+          new ExternalRequest(listen.task(), "events", "an event", filter, stub.isPresent()));
       return events.stream()
           .map(it -> new RunInput.Delivered(listen.subscription(), distinct(it, listen.id())))
           .toList();

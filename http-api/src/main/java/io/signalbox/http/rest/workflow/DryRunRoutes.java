@@ -70,12 +70,12 @@ public record DryRunRoutes(ModuleClients modules, InstantSource clock) {
             .map(it -> TaskStub.Decision.valueOf(it.toUpperCase(Locale.ROOT))),
         entry.text("reason"),
         entry.object("data"),
-        parseEvents(entry, now));
+        entry.any("events").map(it -> parseEvents(entry, it, now)));
   }
 
   /** Parses CloudEvents in which only the type is required. */
-  private static List<CloudEvent> parseEvents(JsonFieldReader entry, Instant now) {
-    JsonNode eventsNode = entry.any("events").orElseGet(Json.MAPPER::createArrayNode);
+  private static List<CloudEvent> parseEvents(
+      JsonFieldReader entry, JsonNode eventsNode, Instant now) {
     if (!eventsNode.isArray()
         || eventsNode.size() > MAX_EVENTS
         || !eventsNode.valueStream().allMatch(JsonNode::isObject)) {
