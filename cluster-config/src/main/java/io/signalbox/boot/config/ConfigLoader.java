@@ -318,6 +318,7 @@ public final class ConfigLoader {
         Set.of(
             "SIGNALBOX_BACKGROUND_CACHE",
             "SIGNALBOX_DB_URL",
+            "SIGNALBOX_DOWNLOADS",
             "SIGNALBOX_EXTENSIONS",
             "SIGNALBOX_JAVA_OPTS",
             "SIGNALBOX_KEY",

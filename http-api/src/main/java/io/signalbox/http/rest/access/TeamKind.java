@@ -46,7 +46,7 @@ public record TeamKind() implements ResourceKind<Team> {
   private static final Pattern OPTION =
       Pattern.compile("fast|priority|ultrafast|regional|long-cache");
   private static final String AMOUNT_RULE =
-      "must be dollars, optionally per day, week, month or year, such as 2000/month";
+      "must be dollars and a period (day, week, month, quarter, year or total), such as 2000/month";
   private static final int MAX_ENTRIES = 5000;
 
   /** The stored field that lists the services whose cap an administrator set. */
