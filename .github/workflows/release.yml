@@ -1,0 +1,137 @@
+name: Release
+
+on:
+  push:
+    tags: ['v*']
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  # The release check takes longer than a job may, so the tag's message carries its record.
+  record:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # Without an explicit ref, the action replaces an annotated tag with a lightweight one.
+          ref: ${{ github.ref }}
+          persist-credentials: false
+      - name: Require the version of the POM and a complete record of this commit
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          test "$(./signalbox version | cut -d ' ' -f 2)" = "$version"
+          mkdir out
+          git tag --list --format='%(contents:body)' "$GITHUB_REF_NAME" >"out/signalbox-$version-checks.json"
+          jq --exit-status --slurp --arg commit "$(git rev-parse HEAD)" \
+            '.[0] | .commit == $commit and (.stages | length > 0 and all(.state == "passed" or .state == "flaky"))' out/*.json
+          helm package deploy/helm/signalbox --destination out
+          mv "out/signalbox-$version.tgz" "out/signalbox-chart-$version.tgz"
+      - uses: actions/upload-artifact@v6
+        with:
+          name: files-common
+          path: out/*
+
+  build:
+    needs: record
+    strategy:
+      matrix:
+        include:
+          - { runner: ubuntu-24.04, platform: linux-x86_64 }
+          - { runner: ubuntu-24.04-arm, platform: linux-aarch64 }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 90
+    env:
+      PLATFORM: ${{ matrix.platform }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Build the archive, its optional parts and the SDKs
+        run: |
+          JAVA_HOME=$(scripts/download jdk "$PLATFORM") ./signalbox package --platform "$PLATFORM"
+          built=target/distribution/signalbox-${GITHUB_REF_NAME#v}-$PLATFORM
+          mkdir out
+          cp "$built.tar.gz" "$built.cdx.json" target/distribution/parts/*.tar.gz out/
+          [ "$PLATFORM" != linux-x86_64 ] || cp "$built"/sdk/signalbox-* out/
+      - name: Build the image, and run the demo in it
+        run: |
+          docker build --file deploy/Containerfile --tag "signalbox:$PLATFORM" .
+          docker run --rm --init --network none --read-only --tmpfs /tmp:exec \
+            --entrypoint env "signalbox:$PLATFORM" -u SIGNALBOX_HTTP_HOST -u SIGNALBOX_HTTP_PORT /opt/signalbox/signalbox demo
+          docker save --output "image-$PLATFORM.tar" "signalbox:$PLATFORM"
+      - uses: actions/upload-artifact@v6
+        with:
+          name: files-${{ matrix.platform }}
+          path: out/*
+      - uses: actions/upload-artifact@v6
+        with:
+          name: image-${{ matrix.platform }}
+          path: image-*.tar
+
+  publish:
+    needs: build
+    # The owner sets this variable after adding the credentials.
+    if: vars.RELEASE_REGISTRY != ''
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    environment: release
+    permissions:
+      contents: write
+    env:
+      REGISTRY: ${{ vars.RELEASE_REGISTRY }}
+    steps:
+      - name: Require every credential, so that no release is published in part
+        if: env.COMPLETE != 'true'
+        env:
+          COMPLETE: ${{ secrets.REGISTRY_USER && secrets.REGISTRY_PASSWORD && secrets.PYPI_TOKEN && secrets.NPM_TOKEN && 'true' }}
+        run: |
+          echo "Add the secrets that docs/contributing/releasing.md lists to the environment release."
+          exit 1
+      - uses: actions/download-artifact@v6
+        with:
+          pattern: files-*
+          path: files
+          merge-multiple: true
+      - uses: actions/download-artifact@v6
+        with:
+          pattern: image-*
+          merge-multiple: true
+      - name: Push the image and the chart
+        env:
+          REGISTRY_USER: ${{ secrets.REGISTRY_USER }}
+          REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
+        run: |
+          image=$REGISTRY/signalbox:${GITHUB_REF_NAME#v}
+          docker login --username "$REGISTRY_USER" --password-stdin "${REGISTRY%%/*}" <<<"$REGISTRY_PASSWORD"
+          for platform in linux-x86_64 linux-aarch64; do
+            docker load --input "image-$platform.tar"
+            docker tag "signalbox:$platform" "$image-$platform"
+            docker push "$image-$platform"
+          done
+          docker buildx imagetools create --tag "$image" "$image-linux-x86_64" "$image-linux-aarch64"
+          helm push files/signalbox-chart-*.tgz "oci://$REGISTRY/charts"
+      - name: Publish the Python SDK
+        env:
+          TWINE_USERNAME: __token__
+          TWINE_PASSWORD: ${{ secrets.PYPI_TOKEN }}
+        run: pipx run twine upload --skip-existing files/*.whl
+      - name: Publish the TypeScript SDK
+        env:
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+        run: |
+          npm config set "$(npm config get registry | sed 's/^https://'):_authToken" "$NPM_TOKEN"
+          npm view "signalbox@${GITHUB_REF_NAME#v}" version || npm publish ./files/signalbox-npm-*.tgz
+      - name: Create the release
+        working-directory: files
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          sha256sum signalbox-* >SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md." ./*
