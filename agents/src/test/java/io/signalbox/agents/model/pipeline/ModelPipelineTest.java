@@ -28,6 +28,7 @@ import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaReply;
 import io.signalbox.protocol.quota.TenantLimits;
+import io.signalbox.protocol.run.CallBudget;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ModelCallRecorder;
@@ -67,6 +68,9 @@ class ModelPipelineTest {
   private final List<Map<String, String>> headers = new ArrayList<>();
   private boolean canRecord = true;
   private boolean hasRoom = true;
+  private TenantLimits limits = LIMITS;
+  private Optional<Long> fixedCost = Optional.empty();
+  private List<ModelCallRecord> lost = List.of();
 
   @Test
   void aCallIsReservedAndRecordedBeforeItIsSentAndRecordedBeforeItIsReleased() {
@@ -111,6 +115,20 @@ class ModelPipelineTest {
     assertThat(steps).containsExactly("reserve", "release");
   }
 
+  @Test
+  void aLostCallHasAnEstimatedCostWithOrWithoutABudgetUnlessItHasNoPrice() {
+    execute(new ModelAnswer.Failed(500, ""));
+    assertThat(lost.getLast().costMicros()).isEmpty();
+
+    fixedCost = Optional.of(70L);
+    for (TenantLimits it : List.of(LIMITS, new TenantLimits(List.of(), List.of()))) {
+      limits = it;
+      execute(new ModelAnswer.Failed(500, ""));
+      assertThat(lost.getLast().costMicros()).contains(70L);
+      assertThat(lost.getLast().estimated()).isTrue();
+    }
+  }
+
   private void execute(ModelAnswer answer) {
     Duration timeout = Duration.ofSeconds(5);
     InstantSource clock = InstantSource.system();
@@ -121,7 +139,7 @@ class ModelPipelineTest {
                     grant(command.apply(TestInbox.<QuotaReply>create().getRef()))),
             new QuotaTimeouts(timeout, timeout, 1),
             clock);
-    TracedCall call = new TracedCall(answer);
+    TracedCall call = new TracedCall(answer, quotas);
     new ModelPipeline(
             _ -> CompletableFuture.completedFuture(ModelCallRules.NONE),
             quotas,
@@ -130,7 +148,7 @@ class ModelPipelineTest {
             call,
             clock,
             new CachedPromptTracker())
-        .execute(call, LIMITS, call);
+        .execute(call, limits, call);
   }
 
   private QuotaReply grant(QuotaCommand command) {
@@ -151,9 +169,16 @@ class ModelPipelineTest {
   /** A caller that notes each step. */
   private final class TracedCall implements ModelCall<ModelAnswer, Boolean>, ModelCallRecorder {
     private final ModelAnswer answer;
+    private final CallBudget account;
 
-    TracedCall(ModelAnswer answer) {
+    TracedCall(ModelAnswer answer, CallBudget account) {
       this.answer = answer;
+      this.account = account;
+    }
+
+    @Override
+    public Optional<CallBudget> budget() {
+      return Optional.of(account);
     }
 
     @Override
@@ -184,7 +209,7 @@ class ModelPipelineTest {
           100,
           100,
           Duration.ZERO,
-          Optional.empty(),
+          fixedCost,
           Optional.of(
               new AttemptDemand.Request(
                   Set.of(), true, () -> new AttemptDemand.Measure(0, false))));
@@ -200,6 +225,7 @@ class ModelPipelineTest {
       if (!canRecord) {
         throw RefusalException.busy("The database is away.");
       }
+      lost = ifLost;
       steps.add("started");
     }
 
