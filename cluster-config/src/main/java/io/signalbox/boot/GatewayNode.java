@@ -5,6 +5,7 @@ import io.signalbox.agents.AgentsSettings;
 import io.signalbox.boot.cluster.ClusterFormation;
 import io.signalbox.boot.cluster.ClusterJoiner;
 import io.signalbox.boot.cluster.ClusterMembership;
+import io.signalbox.boot.cluster.CopyStore;
 import io.signalbox.boot.cluster.FormatLevelStore;
 import io.signalbox.boot.cluster.NodeRegistry;
 import io.signalbox.boot.cluster.ShutdownSignals;
@@ -61,6 +62,7 @@ public final class GatewayNode implements AutoCloseable {
   private final ClusterJoiner joiner;
   private final NodeRegistry registry;
   private final URI address;
+  private final Path data;
   private final Duration stopTimeout;
   private final Duration leaveNotice;
   private final CompletableFuture<Done> drained;
@@ -83,6 +85,7 @@ public final class GatewayNode implements AutoCloseable {
     this.joiner = new ClusterJoiner(system, settings.cluster());
     this.registry = ClusterMembership.of(system).registry();
     this.address = address;
+    this.data = settings.data();
     this.stopTimeout = settings.stopTimeout();
     this.leaveNotice = settings.shutdownDelay();
     this.drained = drained;
@@ -295,7 +298,9 @@ public final class GatewayNode implements AutoCloseable {
       FormatLevelStore levels =
           FormatLevelStore.start(
               system, store.database(), () -> store.checkUpgrade(system.settings().config()));
+      registry.detectCopiesWith(store.copyDetector(data));
       joiner.findCluster();
+      CopyStore.follow(system, store.database());
       store.followFailovers(system);
       assembly.startModules(levels);
       joiner.join();

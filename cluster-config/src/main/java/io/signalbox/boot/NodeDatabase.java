@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.signalbox.agents.tool.sql.GatewayDatabase;
 import io.signalbox.agents.tool.support.ConfiguredSecret;
 import io.signalbox.boot.cluster.ClusterFormation;
+import io.signalbox.boot.cluster.CopyDetector;
 import io.signalbox.boot.config.BootSettings;
 import io.signalbox.boot.config.DatabaseSettings;
 import io.signalbox.boot.config.InvalidConfigurationException;
@@ -31,6 +32,7 @@ import io.signalbox.runtime.encryption.MasterKeyCheck;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.ServerChanges;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -144,6 +146,20 @@ final class NodeDatabase implements AutoCloseable {
       log.warn("The upgrade check failed.", e);
       throw RefusalException.busy("The upgrade check cannot read the database. Try again.");
     }
+  }
+
+  /** The embedded database is known by its folder, because its port can change. */
+  CopyDetector copyDetector(Path data) throws IOException {
+    if (contentKey.isEmpty()) {
+      return new CopyDetector(address.toString().replaceFirst("^jdbc:", ""), _ -> false);
+    }
+    Path own = data.toRealPath();
+    return new CopyDetector(
+        "%s (inode %s)".formatted(own, Files.getAttribute(own, "unix:ino")),
+        other -> {
+          Path folder = Path.of(other.replaceFirst(" \\(inode \\d+\\)$", ""));
+          return !folder.equals(own) && EmbeddedPostgres.isRunningIn(folder);
+        });
   }
 
   /** Opens a connection outside the pool. */

@@ -191,6 +191,16 @@ record Client(URI gateway, String key) {
         run -> run.path("waitingFor").findValuesAsText("kind").contains(kind));
   }
 
+  /** The id of the approval for which the run waits, once no freeze comes before it. */
+  String approvalOf(String id) throws Exception {
+    return Eventually.get(
+            "run " + id + " waits for an approval",
+            () -> run(id).at("/waitingFor/0"),
+            it -> it.path("kind").asText().equals("approval"))
+        .path("id")
+        .asText();
+  }
+
   List<JsonNode> history(String id) throws IOException, InterruptedException {
     List<JsonNode> events = new ArrayList<>();
     String cursor = "0";

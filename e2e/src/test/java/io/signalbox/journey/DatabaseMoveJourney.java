@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A gateway moves by logical replication to a server that has lower transaction ids and stands
- * behind PgBouncer. Its operator follows the restore guide.
+ * behind PgBouncer. Its nodes have stopped cleanly, so it goes on by itself.
  */
 @Tag("long")
 class DatabaseMoveJourney {
@@ -55,21 +55,8 @@ class DatabaseMoveJourney {
       replicate(source, newServer.database("moved"));
 
       String url = pooler.database().gatewayUrl();
-      String freeze;
-      try (GatewayNode node = LiveGateway.start(data, url, "signalbox.cluster.roles = [api]")) {
-        freeze =
-            client(node)
-                .post("/v1/freezes", "{scope: everything, reason: restore}")
-                .expect(201)
-                .json()
-                .path("id")
-                .asText();
-      }
       try (GatewayNode node = LiveGateway.start(data, url, settings)) {
         Client client = client(node);
-        assertThat(items(client, "/v1/audit?action=freezes.post", 1).findValues("occurredAt"))
-            .hasSize(1);
-        client.send("DELETE", "/v1/freezes/" + freeze, "").expect(204);
         String after = work(client, "after");
         assertThat(items(client, "/v1/approvals", 2).toString()).contains(before, after);
         for (String run : List.of(before, after)) {

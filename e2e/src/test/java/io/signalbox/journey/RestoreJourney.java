@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("long")
 class RestoreJourney {
-  private static final String ALL = "runtime,agents,api";
   private static final String[] PLACES = {"before", "after", "late"};
 
   @Test
@@ -40,7 +39,7 @@ class RestoreJourney {
     try (RecordingService outside = RecordingService.open()) {
       outside.on("/step", _ -> Said.json(200, "{\"ok\":true}"));
       try (RunningPostgres database = EmbeddedPostgres.start(data, archiving(archive))) {
-        ServerProcess server = server(data, database, ALL);
+        ServerProcess server = server(data, database);
         try {
           Client client = server.ready();
           client.deploy(
@@ -64,22 +63,13 @@ class RestoreJourney {
       }
       recover(restored, archive, moment);
       try (RunningPostgres database = EmbeddedPostgres.start(restored)) {
-        String freeze;
-        try (ServerProcess apiNode = server(restored, database, "api")) {
-          freeze =
-              apiNode
-                  .ready()
-                  .post("/v1/freezes", "{scope: everything, reason: compare first}")
-                  .expect(201)
-                  .json()
-                  .path("id")
-                  .asText();
-        }
-        try (ServerProcess server = server(restored, database, ALL)) {
+        try (ServerProcess server = server(restored, database)) {
           Client client = server.ready();
-          client.send("DELETE", "/v1/freezes/" + freeze, "").expect(204);
+          assertThat(client.get("/v1/unsafe-states").json().at("/items/0/detail").asText())
+              .contains("restored, cloned or promoted");
+          client.send("DELETE", "/v1/freezes/database-copy", "").expect(204);
           for (String run : new String[] {"before", "after"}) {
-            String approval = client.waiting(run, "approval").at("/waitingFor/0/id").asText();
+            String approval = client.approvalOf(run);
             client
                 .post("/v1/approvals/" + approval + "/decisions", "{decision: approve}")
                 .expect(200);
@@ -101,12 +91,10 @@ class RestoreJourney {
     client.waiting(run, "approval");
   }
 
-  private static ServerProcess server(Path data, RunningPostgres database, String roles)
-      throws IOException {
+  private static ServerProcess server(Path data, RunningPostgres database) throws IOException {
     String address =
         database.url() + "?user=" + database.user() + "&password=" + database.password();
-    Map<String, String> environment = Map.of("SIGNALBOX_CLUSTER_ROLES", roles);
-    return ServerProcess.start(data, environment, "--port", "0", "--db-url", address);
+    return ServerProcess.start(data, "--port", "0", "--db-url", address);
   }
 
   private static Map<String, String> archiving(Path archive) {

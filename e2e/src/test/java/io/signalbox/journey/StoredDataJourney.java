@@ -85,6 +85,8 @@ class StoredDataJourney {
       gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
       Client client = new Client(gateway.address(), LiveGateway.key(data));
       finishedRunsAreReadable(client);
+      // Each dump has a node that did not sign off. Those before 0.5 cannot be told from a move.
+      client.send("DELETE", "/v1/freezes/database-copy", "").expect(format >= 8 ? 204 : 404);
       waitingRunsComplete(client);
       theSessionContinues(client);
       theBudgetKeepsItsUsage(client);
@@ -202,13 +204,13 @@ class StoredDataJourney {
   }
 
   private static void theKeptWriteAndTheEarlyEventAreUsed(Client client) throws Exception {
-    String repeat = client.waiting("repaired", "approval").at("/waitingFor/0/id").asText();
+    String repeat = client.approvalOf("repaired");
     client.post("/v1/approvals/" + repeat + "/decisions", "{decision: reject}").expect(200);
     assertThat(client.completed("repaired").path("output").asText()).isEqualTo("echo");
 
     client.post("/v1/runs/faulted/retry", "{}").expect(202);
     assertThat(client.ended("faulted").at("/error/title").asText()).isEqualTo("Broken");
-    String sign = client.waiting("early", "approval").at("/waitingFor/0/id").asText();
+    String sign = client.approvalOf("early");
     client
         .keyFor("user:clerk", "clerk")
         .post("/v1/approvals/" + sign + "/decisions", "{decision: approve}")
@@ -232,8 +234,7 @@ class StoredDataJourney {
 
   private static void aRetryShowsBothRejectionsAndSendsTheEdit(Client client) throws Exception {
     client.post("/v1/runs/rejected/retry", "{}").expect(202);
-    String approval =
-        "/v1/approvals/" + client.waiting("rejected", "approval").at("/waitingFor/0/id").asText();
+    String approval = "/v1/approvals/" + client.approvalOf("rejected");
     JsonNode earlier = client.get(approval).expect(200).json().at("/details/earlierDecisions");
     assertThat(earlier.findValuesAsText("reason")).containsExactly("first", "second");
     client
@@ -318,7 +319,7 @@ class StoredDataJourney {
   }
 
   private static void waitingRunsComplete(Client client) throws Exception {
-    String approval = client.waiting("approval", "approval").at("/waitingFor/0/id").asText();
+    String approval = client.approvalOf("approval");
     client
         .keyFor("user:approver", "officer")
         .post("/v1/approvals/" + approval + "/decisions", "{decision: approve}")

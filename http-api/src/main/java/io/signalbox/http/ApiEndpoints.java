@@ -42,6 +42,7 @@ import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.cluster.FormatLevel;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
@@ -146,7 +147,8 @@ final class ApiEndpoints {
             new WebhookRoutes(hooks, slack.publisher(), clock, slack).endpoints(),
             models.endpoints(),
             new UpgradeRoutes(dependencies.upgrade(), audit).endpoints(),
-            new UnsafeStateRoutes(modules, shared.people(), dependencies.unsafeStates())
+            new UnsafeStateRoutes(
+                    modules, shared.people(), dependencies.unsafeStates(), CopyFreeze.of(system))
                 .endpoints(),
             personalKeys.endpoints(),
             new BrowserTokenRoutes(modules, audit, RequestAuthenticator::credentialOf).endpoints(),

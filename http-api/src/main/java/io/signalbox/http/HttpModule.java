@@ -19,6 +19,7 @@ import io.signalbox.http.llm.error.ModelPaths;
 import io.signalbox.http.mcp.McpSessionActor;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.outage.NodeClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,7 +130,7 @@ public final class HttpModule {
           ApiEndpoints.endpoints(system, settings, dependencies, NodeClock.SOURCE);
       List<HttpEndpoint> all = Stream.concat(siteEndpoints.stream(), api.stream()).toList();
       serving.set(new ServingMode.Open(pipeline(all, dependencies)));
-      connectToSlack(dependencies);
+      CopyFreeze.of(system).whenLifted(() -> connectToSlack(dependencies));
       ready.set(true);
       routes.complete(all);
     } catch (RuntimeException | LinkageError e) {

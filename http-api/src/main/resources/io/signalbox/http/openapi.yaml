@@ -3503,7 +3503,7 @@ paths:
       responses:
         "200": {description: The freeze., content: {application/json: {schema: {$ref: "#/components/schemas/Freeze"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: thaw, summary: Lift a freeze, description: The blocked calls continue where they stopped., tags: [freezes], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: thaw, summary: Lift a freeze, description: "The blocked calls continue where they stopped. Lifting `database-copy` releases a copy of the database for all tenants, and needs an operator.", tags: [freezes], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/keys:
     post:
       operationId: createKey
@@ -6580,7 +6580,7 @@ components:
       type: object
       required: [code, detail, remedy, subjects, omitted]
       properties:
-        code: {type: string, description: "`safe_defaults_off`, `teams_not_separated`, `schedule_of_offboarded_person`, `credential_unpermitted`, `database_unencrypted`, `cluster_unencrypted`, `sample_secret`, `java_vulnerable` or `prices_outdated`. Later releases may add others."}
+        code: {type: string, description: "`safe_defaults_off`, `teams_not_separated`, `schedule_of_offboarded_person`, `credential_unpermitted`, `database_copy`, `database_unencrypted`, `cluster_unencrypted`, `sample_secret`, `java_vulnerable` or `prices_outdated`. Later releases may add others."}
         detail: {type: string}
         remedy: {type: string, description: The step that ends the state. Commands stand between backticks.}
         subjects: {type: array, maxItems: 200, items: {type: string}, description: The definitions or settings that are in this state.}

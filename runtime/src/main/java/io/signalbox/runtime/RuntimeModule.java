@@ -17,6 +17,7 @@ import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.definition.SettingsType;
 import io.signalbox.protocol.event.EventCommand;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.notify.ApprovalLinkService;
@@ -251,8 +252,15 @@ public final class RuntimeModule {
     AuditOutbox outbox = new AuditOutbox(database, AuditTrail.of(system), node);
     AuditTrail.of(system).use(outbox);
     AffectedRunMonitor.start(system, database);
-    SharedServicesModule.scheduleWhenDue(
-        system, database, "erasure hooks", extensions::cleanBatch, extensions.dueQuery());
+    CopyFreeze.of(system)
+        .whenLifted(
+            () ->
+                SharedServicesModule.scheduleWhenDue(
+                    system,
+                    database,
+                    "erasure hooks",
+                    extensions::cleanBatch,
+                    extensions.dueQuery()));
     boolean executesCalls = Cluster.get(system).selfMember().hasRole(NodeRole.RUNTIME.text());
     if (executesCalls) {
       outbox.start(new BackgroundLoops(system));
@@ -320,10 +328,12 @@ public final class RuntimeModule {
         .start(loops);
     RetentionService.start(system, database, settings.retention(), settings.blobs(), ledger);
     WakeService.start(system, database, settings.views());
-    new WorkflowScheduler(
-            database, settings.schedules(), ClusterSharding.get(system), RefusalQueue.of(system))
-        .start(loops);
-    LifecyclePublisher.start(system, database, settings.lifecycle());
+    var scheduler =
+        new WorkflowScheduler(
+            database, settings.schedules(), ClusterSharding.get(system), RefusalQueue.of(system));
+    CopyFreeze copy = CopyFreeze.of(system);
+    copy.whenLifted(() -> scheduler.start(loops));
+    copy.whenLifted(() -> LifecyclePublisher.start(system, database, settings.lifecycle()));
   }
 
   /**
@@ -344,7 +354,7 @@ public final class RuntimeModule {
     var notifier =
         new ApprovalNotifier(
             database, notifications, NodeClock.SOURCE, callLog::withUserRequest, sender, timeout);
-    notifier.start(new BackgroundLoops(system));
+    CopyFreeze.of(system).whenLifted(() -> notifier.start(new BackgroundLoops(system)));
     return notifier;
   }
 

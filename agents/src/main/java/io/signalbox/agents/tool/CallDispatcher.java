@@ -11,6 +11,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.WaitAnswer;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.Outcome;
@@ -50,6 +51,7 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
   private final ToolExecutorRegistry executors;
   private final GuardedCallExecutor guardedCalls;
   private final UnjournalledCalls unjournalled;
+  private final CopyFreeze copyFreeze;
 
   /**
    * The services with which a node executes calls.
@@ -82,6 +84,7 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
     executors.warmUp();
     node.inlineExecutor().setExecutors(Optional.of(executors));
     this.guardedCalls = new GuardedCallExecutor(node.guardrails());
+    this.copyFreeze = CopyFreeze.of(context.getSystem());
     this.unjournalled = UnjournalledCalls.of(Adapter.toClassic(context.getSystem()));
   }
 
@@ -106,6 +109,12 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
   }
 
   private Behavior<Perform> dispatch(Perform call) {
+    if (copyFreeze.copy().isPresent()) {
+      // An ordinary freeze lets begun work finish, but on a copy that work is the original's.
+      var self = getContext().getSelf();
+      copyFreeze.whenLifted(() -> self.tell(call));
+      return this;
+    }
     if (call.kind() == CallKind.MODEL) {
       threads.execute(
           () -> node.models().accept(call, performed -> reportOutcome(call, performed)));

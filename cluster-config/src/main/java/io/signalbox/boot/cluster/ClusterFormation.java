@@ -93,7 +93,7 @@ public final class ClusterFormation {
       throws IOException {
     String secret = settings.discovery().secret();
     // Nodes that use one secret differently cannot talk, so they refuse each other by name.
-    String registered = settings.derivesTlsKey() ? "tls " + secret : secret;
+    String registered = settings.derivesTlsKey() ? NodeRegistry.TLS_PREFIX + secret : secret;
     ActorSystemSetup setup =
         ActorSystemSetup.create(
             BootstrapSetup.create(config), ClusterMembership.setup(database, registered));

@@ -39,6 +39,7 @@ public final class ClusterJoiner {
   private final Cluster cluster;
   private List<String> asked = List.of();
   private boolean isFounder;
+  private boolean mayBeOnCopy = true;
 
   public ClusterJoiner(ActorSystem<?> system, ClusterSettings settings) {
     this.system = system;
@@ -52,7 +53,8 @@ public final class ClusterJoiner {
     CompletableFuture<Object> answer = new CompletableFuture<>();
     repeat(
         members -> {
-          for (Peer member : members) {
+          // A member that is only a row in a fresh copy would answer from the original's cluster.
+          for (Peer member : members.stream().filter(Peer::isHeard).toList()) {
             var _ =
                 system
                     .classicSystem()
@@ -62,6 +64,7 @@ public final class ClusterJoiner {
           }
           return Blocking.awaitDone(answer, Duration.ofSeconds(1));
         });
+    mayBeOnCopy = false;
     membership.watch();
   }
 
@@ -155,7 +158,8 @@ public final class ClusterJoiner {
   }
 
   private boolean found() throws SQLException {
-    isFounder = membership.registry().found();
+    NodeRegistry registry = membership.registry();
+    isFounder = mayBeOnCopy ? registry.foundAndMarkCopy() : registry.found();
     if (isFounder) {
       log.info("No other node works on this database, so this node founds the cluster.");
       cluster.join(cluster.selfAddress());

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * busy pool never delays a heartbeat, and keeps no state in that session. Thread-safe.
  */
 public final class NodeRegistry implements AutoCloseable {
+  /** Marks the secret of a node that derives its TLS key from it. */
+  static final String TLS_PREFIX = "tls ";
+
   private static final Logger log = LoggerFactory.getLogger(NodeRegistry.class);
   private static final int TIMEOUT_MILLIS = 5_000;
   private static final int LEVEL_OF_RELEASE_0_6 = 9;
@@ -40,6 +44,7 @@ public final class NodeRegistry implements AutoCloseable {
       with self as (
         update cluster_node
         set seen_at = now(), joined = joined or ?, admitted = admitted or ?, starting = ?,
+            database_address = ?,
             backend = case when pg_backend_pid() = ? then pg_backend_pid() else 0 end
         where incarnation = ? returning id, registered_at)
       select n.address, n.incarnation, n.admitted, n.joined, n.starting, n.evicted, n.backend,
@@ -49,6 +54,16 @@ public final class NodeRegistry implements AutoCloseable {
       where n.id = self.id or n.seen_at > now() - interval '15 s' or n.joined and not n.evicted
       order by n.id
       """;
+  // The founding evicts the members by which a copy is recognized, so it also marks the copy.
+  private static final String FOUND =
+      """
+      with founding as materialized (select found_cluster(?) as is_founder),
+      marked as (
+        insert into database_copy (reason)
+        select reason from founding, cast(? as text) reason where is_founder and reason <> ''
+        on conflict do nothing)
+      select from founding where is_founder
+      """;
   private static final String LEAVE =
       "update cluster_node set joined = false, backend = -1 where incarnation = ?";
 
@@ -57,6 +72,7 @@ public final class NodeRegistry implements AutoCloseable {
   private final String incarnation;
   private final String secret;
   private Optional<Connection> connection = Optional.empty();
+  private Optional<CopyDetector> copies = Optional.empty();
   private long connectedAtNanos;
   private long answeredAtNanos;
   private boolean closed;
@@ -168,7 +184,8 @@ public final class NodeRegistry implements AutoCloseable {
   synchronized Roster heartbeat(boolean isMember, boolean isStarting) throws SQLException {
     try {
       int backend = connect().unwrap(PGConnection.class).getBackendPID();
-      Object[] values = {isMember, isMember, isStarting, backend, incarnation};
+      String database = copies.map(CopyDetector::address).orElse(null);
+      @Nullable Object[] values = {isMember, isMember, isStarting, database, backend, incarnation};
       List<Row> rows = Sql.query(connect(), HEARTBEAT, this::read, values);
       if (rows.isEmpty()) {
         register();
@@ -198,7 +215,25 @@ public final class NodeRegistry implements AutoCloseable {
 
   /** Returns whether this node has become the founder, which needs no member to be connected. */
   synchronized boolean found() throws SQLException {
-    return Sql.exists(connect(), "select where found_cluster(?)", incarnation);
+    return Sql.exists(connect(), FOUND, incarnation, "");
+  }
+
+  /** Founds the cluster like {@link #found}, and marks the database if it is a copy. */
+  synchronized boolean foundAndMarkCopy() throws SQLException {
+    var members = CopyDetector.read(connect(), incarnation, this::isOfOwnSecret);
+    String reason = copies.flatMap(it -> it.findReason(members)).orElse("");
+    return Sql.exists(connect(), FOUND, incarnation, reason);
+  }
+
+  /** Makes this node record its database's address. It must precede the first heartbeat. */
+  public synchronized void detectCopiesWith(CopyDetector detector) {
+    copies = Optional.of(detector);
+  }
+
+  /** A cluster may turn TLS on or off at a restart. */
+  private boolean isOfOwnSecret(String node, String digest) {
+    String bare = secret.replaceFirst("^" + TLS_PREFIX, "");
+    return List.of("", digest(node, bare), digest(node, TLS_PREFIX + bare)).contains(digest);
   }
 
   /** Evicts other nodes for good. Returns false if this node was evicted first. */

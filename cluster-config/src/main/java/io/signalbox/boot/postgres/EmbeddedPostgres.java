@@ -93,6 +93,16 @@ public final class EmbeddedPostgres {
     }
   }
 
+  /** Returns whether a database runs in another gateway's data folder, which stays untouched. */
+  public static boolean isRunningIn(Path data) {
+    try {
+      return Postmaster.find(data.resolve("pg").resolve("data")).isPresent();
+    } catch (IOException e) {
+      log.debug("The folder {} cannot be read.", data, e);
+      return false;
+    }
+  }
+
   /** The connection details of a database that another node on this machine supervises. */
   public record ConnectionInfo(String url, String user, String password) {}
 

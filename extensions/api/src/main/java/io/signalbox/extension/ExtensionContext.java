@@ -7,6 +7,7 @@ import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.runtime.SharedServicesModule;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -63,9 +64,13 @@ public record ExtensionContext(
     return Cluster.get(system).selfMember().hasRole(NodeRole.RUNTIME.text());
   }
 
-  /** Runs the work every two seconds on a virtual thread, unless its last run is still busy. */
+  /**
+   * Runs the work every two seconds on a virtual thread, unless its last run is still busy. On a
+   * copy of the database, it begins once the copy is released.
+   */
   public void schedule(String name, Runnable work) {
-    SharedServicesModule.scheduleMaintenance(system, name, work);
+    CopyFreeze.of(system)
+        .whenLifted(() -> SharedServicesModule.scheduleMaintenance(system, name, work));
   }
 
   /**
@@ -73,6 +78,8 @@ public record ExtensionContext(
    * value that is not null. The work must tolerate running on several nodes and finding nothing.
    */
   public void scheduleWhenDue(String name, Runnable work, String query) {
-    SharedServicesModule.scheduleWhenDue(system, database, name, work, query);
+    CopyFreeze.of(system)
+        .whenLifted(
+            () -> SharedServicesModule.scheduleWhenDue(system, database, name, work, query));
   }
 }

@@ -60,6 +60,7 @@ import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.reference.ExternalResources;
 import java.time.InstantSource;
 import java.util.List;
@@ -172,7 +173,7 @@ public record RestEndpoints(
             new AuditRoutes(modules, audit, extensions.eraser().orElse(ValueEraser.ABSENT), clock)
                 .endpoints(),
             new JournalDeletionRoutes(modules, starter.sessions(), audit).endpoints(),
-            new FreezeRoutes(modules, clock).endpoints())
+            new FreezeRoutes(modules, CopyFreeze.of(system), clock).endpoints())
         .flatMap(List::stream)
         .toList();
   }

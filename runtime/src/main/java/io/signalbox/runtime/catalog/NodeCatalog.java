@@ -20,6 +20,7 @@ import io.signalbox.protocol.catalog.WorkflowCatalog.DryRun;
 import io.signalbox.protocol.catalog.WorkflowCatalog.DryRunResult;
 import io.signalbox.protocol.catalog.WorkflowCatalog.Evaluated;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.reference.ReferenceExtractor;
@@ -155,6 +156,7 @@ public final class NodeCatalog {
 
   /** Keeps the caches up to date until the system stops. */
   public void startRefreshing(ActorSystem<?> system) {
+    catalogs.copyFreeze = CopyFreeze.of(system)::freeze;
     BackgroundLoops loops = new BackgroundLoops(system);
     // The schema is loaded shortly after startup, so that the first deployment does not wait for
     // it.

@@ -14,6 +14,7 @@ import io.signalbox.protocol.connection.ProviderDefinition;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.journal.UnreadableRows;
@@ -50,6 +51,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,6 +67,9 @@ final class TenantCatalogCache {
 
   /** Empty for a catalog that is not part of a cluster. */
   volatile Optional<CatalogChangeAnnouncer> announcer = Optional.empty();
+
+  /** The freeze that every tenant has while the database is a copy. */
+  volatile Supplier<Optional<Freeze>> copyFreeze = Optional::empty;
 
   private final Database database;
   private final DefinitionReader reader;
@@ -221,7 +226,11 @@ final class TenantCatalogCache {
 
   private CompletableFuture<Snapshot> refresh(String tenant, long revision, long beganAt) {
     Snapshot cached = current(tenant);
-    if (!isOfThisServer(cached) || cached.version() < revision) {
+    boolean isReleased =
+        copyFreeze.get().isEmpty()
+            && cached.rules().limits().freezes().stream()
+                .anyMatch(it -> it.id().equals(CopyFreeze.FREEZE_ID));
+    if (!isOfThisServer(cached) || cached.version() < revision || isReleased) {
       return read(tenant).toCompletableFuture();
     }
     freshness.confirm(tenant, beganAt);
@@ -285,7 +294,7 @@ final class TenantCatalogCache {
     Map<String, ToolDefinition> tools = new HashMap<>();
     Map<String, AgentDefinition> agents = new HashMap<>();
     List<Budget> budgets = new ArrayList<>();
-    List<Freeze> freezes = new ArrayList<>();
+    List<Freeze> freezes = new ArrayList<>(copyFreeze.get().stream().toList());
     Map<String, Guardrail> guardrails = new HashMap<>();
     Map<String, StandingGrant> grants = new HashMap<>();
     List<WorkflowDefinition> scheduled = new ArrayList<>();

@@ -47,7 +47,7 @@ public final class OidcAuthenticator {
 
   public OidcAuthenticator(TokenSettings settings, InstantSource clock) {
     var http =
-        new OutboundClient(
+        OutboundClient.forSignIn(
             HttpClient.newBuilder().connectTimeout(settings.timeout()).executor(threads));
     this.issuers = settings.issuers();
     this.verifiers =

@@ -10,6 +10,7 @@ import io.signalbox.protocol.access.IssuerError;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.support.net.OutboundClient;
+import io.signalbox.protocol.support.net.OutboundLock;
 import io.signalbox.runtime.oidc.OidcIssuer.Client;
 import io.signalbox.text.oauth.TokenForm;
 import java.io.IOException;
@@ -111,6 +112,8 @@ final class OidcClient {
     JsonNode metadata = discovery.document();
     JsonNode response;
     try {
+      // The issuer may replace the token, which a copy of the database shares with its original.
+      OutboundLock.requireOpen();
       // Entra ID does not remember the scopes of a grant.
       boolean needsScopes = IssuerDialect.of(metadata) == IssuerDialect.ENTRA;
       TokenForm form = TokenForm.refresh(token.text());

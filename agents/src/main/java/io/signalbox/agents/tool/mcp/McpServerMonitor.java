@@ -7,6 +7,7 @@ import io.signalbox.agents.tool.outcome.OutcomeClassifier;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.catalog.McpServerCatalog;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.mcp.McpPins;
 import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.mcp.McpSessionScope;
@@ -131,6 +132,9 @@ public final class McpServerMonitor {
   }
 
   private Behavior<Message> tick() {
+    if (CopyFreeze.of(context.getSystem()).copy().isPresent()) {
+      return Behaviors.same();
+    }
     context.pipeToSelf(
         catalog.listAll(),
         (statuses, failure) ->

@@ -52,7 +52,7 @@ final class ModelHubClient {
     this.revision = model.revision();
     this.until = System.nanoTime() + hub.timeout().toNanos();
     Set<String> trusted = Set.of(EgressSettings.hostAndPort(hub.url()));
-    this.http = new ProviderHttpClient(new EgressGuard(rules.trusting(trusted)));
+    this.http = ProviderHttpClient.forDownloads(new EgressGuard(rules.trusting(trusted)));
   }
 
   /** Returns the model's folder in the cache, after downloading it if it is not there. */

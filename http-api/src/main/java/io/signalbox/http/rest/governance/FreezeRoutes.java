@@ -25,18 +25,21 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.tool.InternalTools;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The routes of the kill switch, which create, list and lift freezes. A lead can freeze its teams,
- * sees their freezes, and lifts only those that a lead made.
+ * sees their freezes, and lifts only those that a lead made. All tenants share the freeze of a
+ * copied database, so only an operator lifts it.
  */
-public record FreezeRoutes(ModuleClients modules, InstantSource clock) {
+public record FreezeRoutes(ModuleClients modules, CopyFreeze copyFreeze, InstantSource clock) {
   private static final String KIND = "freeze";
 
   /** The stored field that marks the freeze of a lead. */
@@ -183,7 +186,15 @@ public record FreezeRoutes(ModuleClients modules, InstantSource clock) {
     }
     var page =
         join(modules.catalog().list(call.tenant(), KIND, limit, QueryParameters.cursor(call)));
-    return ListResponses.resources(call, page.items(), FreezeRoutes::toJson, page.nextCursor());
+    var ofCopy = findCopyFreeze().filter(_ -> QueryParameters.cursor(call).isEmpty());
+    var items = Stream.concat(ofCopy.stream(), page.items().stream()).toList();
+    return ListResponses.resources(call, items, FreezeRoutes::toJson, page.nextCursor());
+  }
+
+  private Optional<CatalogResource> findCopyFreeze() {
+    return copyFreeze
+        .freeze()
+        .map(it -> new CatalogResource(KIND, "", it.id(), "", "", Json.tree(it), "", it.at()));
   }
 
   private ApiResponse get(ApiCall call) {
@@ -193,7 +204,10 @@ public record FreezeRoutes(ModuleClients modules, InstantSource clock) {
   private CatalogResource find(ApiCall call) {
     LeadAccess.require(call);
     String id = ResourceNames.validOrNotFound(KIND, call.path("id"));
-    CatalogResource found = join(new NamedResourceHandler(modules, KIND).find(call, id));
+    CatalogResource found =
+        findCopyFreeze()
+            .filter(it -> it.name().equals(id))
+            .orElseGet(() -> join(new NamedResourceHandler(modules, KIND).find(call, id)));
     if (!concerns(call, toFreeze(found))) {
       throw ProblemException.notFound("There is no freeze '%s'.".formatted(id))
           .withCode(ErrorCode.forMissing(KIND));
@@ -213,7 +227,13 @@ public record FreezeRoutes(ModuleClients modules, InstantSource clock) {
       throw LeadAccess.refuse(call, "A lead cannot lift an administrator's freeze.");
     }
     String id = ResourceNames.requireValid(KIND, call.path("id"));
-    join(modules.catalog().delete(call.tenant(), KIND, id));
+    Optional<CopyFreeze.Copy> copy = copyFreeze.copy().filter(_ -> id.equals(CopyFreeze.FREEZE_ID));
+    if (copy.isPresent()) {
+      call.requireOperator();
+      copy.get().store().release();
+    } else {
+      join(modules.catalog().delete(call.tenant(), KIND, id));
+    }
     return ApiResponse.noContent();
   }
 

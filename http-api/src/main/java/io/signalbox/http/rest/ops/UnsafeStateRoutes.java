@@ -16,6 +16,7 @@ import io.signalbox.protocol.access.TeamNames;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.catalog.CredentialUse;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.view.Views;
@@ -32,7 +33,10 @@ import java.util.function.Supplier;
  * @param ofNode the states of this node, which concern all tenants and are shown only to operators
  */
 public record UnsafeStateRoutes(
-    ModuleClients modules, PersonDirectory people, Supplier<List<UnsafeState>> ofNode) {
+    ModuleClients modules,
+    PersonDirectory people,
+    Supplier<List<UnsafeState>> ofNode,
+    CopyFreeze copyFreeze) {
   private static final int PAGE_SIZE = 200;
 
   public List<HttpEndpoint> endpoints() {
@@ -82,9 +86,18 @@ public record UnsafeStateRoutes(
       states.add(UnsafeState.of("schedule_of_offboarded_person", problem, remedy, schedules));
     }
     if (call.caller().operator()) {
+      copyFreeze.copy().map(UnsafeStateRoutes::describe).ifPresent(states::addFirst);
       states.addAll(ofNode.get());
     }
     return ApiResponse.ok(Map.of("items", states));
+  }
+
+  private static UnsafeState describe(CopyFreeze.Copy copy) {
+    CopyFreeze.PendingWork work = copy.store().findPendingWork();
+    String detail =
+        copy.describe() + (work.items().isEmpty() ? "" : " A release would send this work.");
+    return new UnsafeState(
+        "database_copy", detail, CopyFreeze.REMEDY, work.items(), work.omitted());
   }
 
   private List<String> findSchedulesOfLeavers(ApiCall call) {

@@ -39,6 +39,7 @@ public final class OutboundClient implements AutoCloseable {
 
   private final HttpClient http;
   private final RenegotiationTracker renegotiations;
+  private final boolean obeysLock;
 
   public OutboundClient(Duration connectTimeout) {
     this(HttpClient.newBuilder().connectTimeout(connectTimeout));
@@ -50,8 +51,18 @@ public final class OutboundClient implements AutoCloseable {
   }
 
   public OutboundClient(HttpClient.Builder settings, SSLContext tls) {
+    this(settings, tls, true);
+  }
+
+  private OutboundClient(HttpClient.Builder settings, SSLContext tls, boolean obeysLock) {
+    this.obeysLock = obeysLock;
     this.renegotiations = new RenegotiationTracker(tls);
     this.http = settings.sslContext(renegotiations.context()).build();
+  }
+
+  /** Returns a client that ignores the {@link OutboundLock}, so that operators can sign in. */
+  public static OutboundClient forSignIn(HttpClient.Builder settings) {
+    return new OutboundClient(settings, defaultTls(), false);
   }
 
   private static SSLContext defaultTls() {
@@ -76,6 +87,9 @@ public final class OutboundClient implements AutoCloseable {
   private <T> HttpResponse<T> send(
       HttpRequest request, BodyHandler<T> handler, Optional<Duration> timeout)
       throws IOException, InterruptedException {
+    if (obeysLock) {
+      OutboundLock.requireOpen();
+    }
     Optional<ProxyServer> proxy = findProxy(request.uri());
     Optional<ObservedBody> body = request.bodyPublisher().map(ObservedBody::new);
     HttpRequest.Builder copy = HttpRequest.newBuilder(request, (_, _) -> true);
@@ -140,6 +154,7 @@ public final class OutboundClient implements AutoCloseable {
   /** Opens a WebSocket. Only the server's own refusal is a {@link WebSocketHandshakeException}. */
   public WebSocket openWebSocket(URI target, Optional<String> protocol, WebSocket.Listener listener)
       throws IOException, InterruptedException {
+    OutboundLock.requireOpen();
     Duration timeout = http.connectTimeout().orElseThrow();
     var proxy = findProxy(URI.create(target.toString().replaceFirst("ws", "http")));
     WebSocket.Builder builder = http.newWebSocketBuilder().connectTimeout(timeout);

@@ -3,6 +3,7 @@ package io.signalbox.agents.model.provider.transport;
 import com.google.common.cache.LoadingCache;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.support.net.OutboundLock;
 import io.signalbox.protocol.support.net.OutboundProxy;
 import io.signalbox.protocol.support.net.ProxyServer;
 import io.signalbox.protocol.support.net.RequestNotSentException;
@@ -59,6 +60,7 @@ public final class ProviderHttpClient {
 
   private final EgressGuard egress;
   private final StreamPacing pacing;
+  private final boolean obeysLock;
   private final PoolingHttpClientConnectionManager pool;
   private final ExchangeWatchdog watchdog;
   private final LoadingCache<TlsIdentity, ProviderHttpClient> identified;
@@ -82,15 +84,26 @@ public final class ProviderHttpClient {
   }
 
   public ProviderHttpClient(EgressGuard egress, StreamPacing pacing) {
-    this(egress, pacing, SSLContexts.createDefault());
+    this(egress, pacing, SSLContexts.createDefault(), true);
   }
 
-  private ProviderHttpClient(EgressGuard egress, StreamPacing pacing, SSLContext tls) {
+  /**
+   * Returns a client that ignores the {@link OutboundLock}, for files that a node needs to start.
+   */
+  public static ProviderHttpClient forDownloads(EgressGuard egress) {
+    return new ProviderHttpClient(
+        egress, new StreamPacing(Duration.ZERO), SSLContexts.createDefault(), false);
+  }
+
+  private ProviderHttpClient(
+      EgressGuard egress, StreamPacing pacing, SSLContext tls, boolean obeysLock) {
+    this.obeysLock = obeysLock;
     this.egress = egress;
     this.pacing = pacing;
     this.pool = newPool(tls);
     this.watchdog = new ExchangeWatchdog(pool);
-    this.identified = TlsIdentity.clients(it -> new ProviderHttpClient(egress, pacing, it));
+    this.identified =
+        TlsIdentity.clients(it -> new ProviderHttpClient(egress, pacing, it, obeysLock));
     this.direct = HttpClients.createMinimal(pool);
     this.proxied =
         HttpClients.custom()
@@ -212,6 +225,9 @@ public final class ProviderHttpClient {
       long until,
       Consumer<Duration> onResent)
       throws IOException, CallException {
+    if (obeysLock) {
+      OutboundLock.requireOpen();
+    }
     HttpHost host = new HttpHost(target.getScheme(), target.getHost(), target.getPort());
     Optional<ProxyServer> proxy = OutboundProxy.serverFor(target);
     CloseableHttpClient http = proxy.isEmpty() ? direct : proxied;

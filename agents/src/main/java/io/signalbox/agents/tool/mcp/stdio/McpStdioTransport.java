@@ -5,6 +5,7 @@ import io.signalbox.agents.tool.mcp.wire.BoundedLineReader;
 import io.signalbox.agents.tool.mcp.wire.McpConnectionLostException;
 import io.signalbox.agents.tool.mcp.wire.McpMessageParser;
 import io.signalbox.agents.tool.mcp.wire.McpTransport;
+import io.signalbox.protocol.support.net.OutboundLock;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -64,6 +65,7 @@ public final class McpStdioTransport implements McpTransport {
   public static McpStdioTransport start(
       List<String> line, Map<String, String> environment, OrphanProcessReaper reaper, int maxLength)
       throws IOException {
+    OutboundLock.requireOpen();
     Map<String, String> marked = new HashMap<>(environment);
     String marker = reaper.mark(marked);
     ProcessBuilder builder = new ProcessBuilder(line);

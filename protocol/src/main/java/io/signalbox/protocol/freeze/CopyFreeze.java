@@ -1,0 +1,110 @@
+package io.signalbox.protocol.freeze;
+
+import io.signalbox.protocol.support.net.OutboundLock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+
+/**
+ * Holds back a node whose database is a copy, until an operator releases that copy. Every tenant
+ * has a freeze of everything, background work that sends does not start, and the {@link
+ * OutboundLock} refuses what remains. It is set before the node's modules start. Thread-safe.
+ */
+public final class CopyFreeze implements Extension {
+  /** The id of the freeze that every tenant has. */
+  public static final String FREEZE_ID = "database-copy";
+
+  public static final String REMEDY =
+      "Leave it frozen while the original is in use. If it replaces the original, cancel the runs that must not repeat their calls, and run `signalbox resources delete freeze database-copy`.";
+
+  private static final ExtensionId<CopyFreeze> ID =
+      new ExtensionId<>() {
+        @Override
+        public CopyFreeze createExtension(ActorSystem<?> system) {
+          return new CopyFreeze();
+        }
+      };
+
+  private final CompletableFuture<Boolean> lifted = new CompletableFuture<>();
+  private volatile Optional<Copy> copy = Optional.empty();
+  private volatile Runnable unlock = () -> {};
+
+  /** The stored side of a copy. Methods block. */
+  public interface Store {
+    PendingWork findPendingWork();
+
+    /** Releases the copy on all nodes. */
+    void release();
+  }
+
+  /**
+   * The work that a release would send.
+   *
+   * @param omitted the number of further items
+   */
+  public record PendingWork(List<String> items, int omitted) {
+    public PendingWork {
+      items = List.copyOf(items);
+    }
+  }
+
+  /**
+   * A copy that has not been released.
+   *
+   * @param reason a sentence that says how it was recognized
+   */
+  public record Copy(String reason, Instant foundAt, Store store) {
+    public String describe() {
+      return "This database is a copy, so the gateway is frozen and sends nothing. " + reason;
+    }
+  }
+
+  private CopyFreeze() {}
+
+  public static CopyFreeze of(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /** Freezes this node until it is {@linkplain #lift lifted}. */
+  public void impose(ActorSystem<?> system, Copy found) {
+    OutboundLock lock =
+        OutboundLock.acquire(
+            "the gateway's database is a frozen copy. See `signalbox server status`.");
+    var _ = system.getWhenTerminated().thenRun(lock::close);
+    unlock = lock::close;
+    copy = Optional.of(found);
+  }
+
+  /** Ends the freeze on this node, and starts the work that has waited for that. */
+  public void lift() {
+    unlock.run();
+    copy = Optional.empty();
+    lifted.complete(true);
+  }
+
+  public Optional<Copy> copy() {
+    return copy;
+  }
+
+  /** Returns the freeze that every tenant has. It names no address, because members can read it. */
+  public Optional<Freeze> freeze() {
+    String reason =
+        "The database is a copy. An operator lifts this freeze only if the copy replaces its original";
+    return copy.map(
+        it ->
+            new Freeze(FREEZE_ID, Freeze.EVERYTHING, "", reason, "system:database", it.foundAt()));
+  }
+
+  /** Starts the work now, or when the copy is released. */
+  public void whenLifted(Runnable start) {
+    if (copy.isEmpty()) {
+      start.run();
+    } else {
+      var _ = lifted.thenRun(start);
+    }
+  }
+}
