@@ -26,7 +26,7 @@ final class LostDatabaseCheck {
 
   private static final String WORKFLOW =
       """
-      document: {dsl: '1.0.3', namespace: bench, name: probe, version: '1.0.0'}
+      document: {dsl: '1.0.3', namespace: probe, name: probe, version: '1.0.0'}
       do: [{answer: {set: {served: true}}}]
       """;
 
@@ -85,7 +85,7 @@ final class LostDatabaseCheck {
 
   private boolean serves(String run, Countdown time) throws IOException {
     String body =
-        "{\"id\": \"%s\", \"workflow\": {\"namespace\": \"bench\", \"name\": \"probe\"}}"
+        "{\"id\": \"%s\", \"workflow\": {\"namespace\": \"probe\", \"name\": \"probe\"}}"
             .formatted(run);
     var _ =
         others.retryUntil(
