@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ToolDownloadTest {
   private static final String JDK =
       "/jdk-25.0.5.1+2/OpenJDK25U-jdk_x64_linux_hotspot_25.0.5.1_2.tar.gz";
-  private static final String NODE = "/v22.23.3/node-v22.23.3-linux-x64.tar.gz";
+  private static final String NODE = "/v22.23.4/node-v22.23.4-linux-x64.tar.gz";
   private static final String MAVEN =
       """
       mkdir -p cluster-config/target/classes cluster-config/target/lib
@@ -44,6 +44,7 @@ class ToolDownloadTest {
       HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
   private final String url = "http://user:hidden@127.0.0.1:" + mirror.getAddress().getPort() + "/";
   private final Path home;
+  private String jdkChecksum = "";
 
   ToolDownloadTest(@TempDir Path folder) throws IOException {
     home = folder.resolve("my home");
@@ -59,16 +60,25 @@ class ToolDownloadTest {
           file,
           Files.readString(Path.of("..", file)).replace("JAVA_AT_LEAST=25", "JAVA_AT_LEAST=99"));
     }
-    Files.createSymbolicLink(home.resolve("scripts"), Path.of("../scripts").toRealPath());
+    try (var scripts = Files.list(Path.of("../scripts"))) {
+      for (Path script : scripts.filter(Files::isRegularFile).toList()) {
+        write("scripts/" + script.getFileName(), Files.readString(script));
+      }
+    }
     write("pom.xml", "");
     write("bin/mvn", MAVEN);
     write("bin/node", "echo v18.0.0");
     write("jdk/bin/java", "echo The downloaded Java runs.");
     write("jdk/lib/security/cacerts", "");
     write("node/bin/npm", "");
-    write("node/bin/node", "echo v22.23.3; [ \"$1\" = --version ] || touch \"$HOME/bundled\"");
-    publish("jdk", JDK, JDK + ".sha256.txt");
-    publish("node", NODE, "/v22.23.3/SHASUMS256.txt");
+    write("node/bin/node", "echo v22.23.4; [ \"$1\" = --version ] || touch \"$HOME/bundled\"");
+    jdkChecksum = publish("jdk", JDK);
+    // The server also stands in for the makers' sites.
+    write(
+        "scripts/download",
+        Files.readString(Path.of("../scripts/download"))
+            .replaceAll("origin=https://\\S+", "origin=" + url.replaceFirst("/$", ""))
+            .replaceFirst("\\w{64}(?=  node-\\S+-linux-x64)", publish("node", NODE)));
   }
 
   @AfterEach
@@ -100,9 +110,26 @@ class ToolDownloadTest {
   void anArchiveWithoutItsPublishedChecksumIsNotKept() throws Exception {
     files.put(JDK, Files.readAllBytes(home.resolve("node.tar.gz")));
     assertThat(launch(url, 1)).contains("does not match its published checksum");
+    jdkChecksum = "";
+    assertThat(launch("", 1)).contains("does not match its published checksum");
     files.put(JDK + ".sha256.txt", "<html>Sign in to the proxy</html>".getBytes(UTF_8));
-    assertThat(launch(url, 1)).contains("has no checksum");
+    assertThat(launch("", 1)).contains(".sha256.txt has no checksum");
     assertThat(home.resolve(".cache/signalbox")).isEmptyDirectory();
+  }
+
+  @Test
+  void aMirrorCannotVouchForAnotherArchive() throws Exception {
+    write("node/bin/extra", "");
+    publish("node", NODE);
+    assertThat(launch(url, 0)).contains("does not match", "The console is omitted");
+    assertThat(home.resolve("bundled")).doesNotExist();
+  }
+
+  @Test
+  void onlyTheMakerCanSupplyAMissingChecksum() throws Exception {
+    jdkChecksum = "";
+    assertThat(launch(url, 1)).contains("Set SIGNALBOX_JDK_SHA256").doesNotContain("Downloading");
+    assertThat(launch("", 0)).contains("read from the same site", "The downloaded Java runs.");
   }
 
   @Test
@@ -137,7 +164,7 @@ class ToolDownloadTest {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
   }
 
-  private void publish(String tool, String path, String checksums) throws Exception {
+  private String publish(String tool, String path) throws Exception {
     var tar = new ProcessBuilder("tar", "-czf", tool + ".tar.gz", tool).directory(home.toFile());
     assertThat(tar.start().waitFor()).isZero();
     byte[] archive = Files.readAllBytes(home.resolve(tool + ".tar.gz"));
@@ -145,7 +172,8 @@ class ToolDownloadTest {
     String lines =
         "0".repeat(64) + "  other.tar.gz\n" + digest + "  " + Path.of(path).getFileName();
     files.put(path, archive);
-    files.put(checksums, lines.getBytes(UTF_8));
+    files.put(path + ".sha256.txt", lines.getBytes(UTF_8));
+    return digest;
   }
 
   private void serve(HttpExchange exchange) throws IOException {
@@ -166,6 +194,7 @@ class ToolDownloadTest {
     launcher.environment().put("HOME", home.toString());
     launcher.environment().put("PATH", home + "/bin:" + System.getenv("PATH"));
     launcher.environment().put("SIGNALBOX_DOWNLOADS", downloads);
+    launcher.environment().put("SIGNALBOX_JDK_SHA256", jdkChecksum);
     Process process = launcher.start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
