@@ -34,6 +34,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -101,7 +102,7 @@ public final class GatewayNode implements AutoCloseable {
     extensions.validate(config);
     var _ = AgentsSettings.from(config, Optional.empty(), extensions.tools(config));
     var _ = RuntimeSettings.from(config.getConfig("signalbox.runtime"));
-    var _ = OtlpSettings.from(config.getConfig("signalbox.telemetry"));
+    var _ = OtlpSettings.from(config.getConfig("signalbox.telemetry"), Map.of());
     NodeDatabase.validate(settings.database(), config);
     var _ = OutboundNetwork.from(config::getString);
     Path auditKey = Path.of(config.getString(AUDIT_KEY));

@@ -30,11 +30,15 @@ public final class MetricsSetup {
    */
   public static Supplier<String> start(Config config, CompletionStage<?> end) {
     var reporter = new PrometheusText(config);
-    var collector = OtlpSettings.from(config.getConfig("signalbox.telemetry"));
+    var collector = OtlpSettings.from(config.getConfig("signalbox.telemetry"), System.getenv());
     Kamon.initWithoutAttaching(
-        collector.isEmpty()
+        collector.flatMap(OtlpSettings::traces).isEmpty()
             ? config
-            : config.withValue("kamon.trace.sampler", ConfigValueFactory.fromAnyRef("always")));
+            : config
+                .withValue("kamon.trace.sampler", ConfigValueFactory.fromAnyRef("always"))
+                .withValue(
+                    "signalbox.telemetry.sample-ratio",
+                    ConfigValueFactory.fromAnyRef(collector.get().sampleRatio())));
     if (collector.isPresent()) {
       // Register it only once, because Kamon sends it both metrics and spans whichever type it is
       // registered as.

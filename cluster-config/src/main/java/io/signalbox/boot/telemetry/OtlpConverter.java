@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import kamon.Kamon;
 import kamon.metric.Distribution;
 import kamon.metric.Instrument;
@@ -58,23 +59,29 @@ final class OtlpConverter implements IdGenerator {
           0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 20.0, 30.0, 60.0, 120.0,
           300.0, 600.0, 1800.0, 3600.0);
 
-  private final Resource node =
-      Resource.builder()
-          .put("service.name", Kamon.environment().service())
-          .put("service.instance.id", Kamon.environment().incarnation())
-          .build();
-  private final Tracer tracer =
-      SdkTracerProvider.builder()
-          .setResource(node)
-          .setIdGenerator(this)
-          // Without a processor, the SDK would record nothing.
-          .addSpanProcessor(SimpleSpanProcessor.create(SpanExporter.composite()))
-          .build()
-          .get("signalbox");
+  private final Resource node;
+  private final Tracer tracer;
 
   // The SDK takes the ids of a span only from its generator.
   private String traceId = "";
   private String spanId = "";
+
+  OtlpConverter(Map<String, String> attributes) {
+    var resource =
+        Resource.builder()
+            .put("service.name", Kamon.environment().service())
+            .put("service.instance.id", Kamon.environment().incarnation());
+    attributes.forEach(resource::put);
+    node = resource.build();
+    tracer =
+        SdkTracerProvider.builder()
+            .setResource(node)
+            .setIdGenerator(this)
+            // Without a processor, the SDK would record nothing.
+            .addSpanProcessor(SimpleSpanProcessor.create(SpanExporter.composite()))
+            .build()
+            .get("signalbox");
+  }
 
   @Override
   public String generateTraceId() {

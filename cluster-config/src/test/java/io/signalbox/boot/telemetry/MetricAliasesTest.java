@@ -9,6 +9,7 @@ import io.opentelemetry.exporter.internal.otlp.metrics.MetricsRequestMarshaler;
 import io.signalbox.protocol.Json;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
+import java.util.Map;
 import kamon.Kamon;
 import kamon.metric.MeasurementUnit;
 import kamon.metric.MetricRegistry;
@@ -83,7 +84,8 @@ class MetricAliasesTest {
   @Test
   void otlpHasEveryDataPointUnderBothNames() throws Exception {
     var json = new ByteArrayOutputStream();
-    MetricsRequestMarshaler.create(new OtlpConverter().toMetrics(snapshot())).writeJsonTo(json);
+    MetricsRequestMarshaler.create(new OtlpConverter(Map.of()).toMetrics(snapshot()))
+        .writeJsonTo(json);
     JsonNode metrics = Json.MAPPER.readTree(json.toByteArray()).findPath("metrics");
     assertThat(metrics).hasSize(2 * RENAMED.size());
     for (Renamed it : RENAMED) {
