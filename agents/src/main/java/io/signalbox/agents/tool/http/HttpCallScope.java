@@ -76,7 +76,8 @@ public record HttpCallScope(
       secrets.get().requireOrigin(request.uri());
     }
     var sent = certificate.map(it -> it.offer(request)).orElse(request);
-    return transport.send(sent, Duration.between(now, deadline), maxBytes);
+    return transport.send(
+        sent, Duration.between(now, deadline), Duration.between(now, leaseUntil), maxBytes);
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.signalbox.agents.tool.http;
 
 import com.google.common.base.Throwables;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import com.google.common.io.ByteStreams;
 import io.signalbox.agents.tool.egress.EgressGuard;
@@ -28,21 +30,30 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one HTTP request and reports accurately whether it was answered, was certainly not sent, or
- * was lost. It never retries and never follows a redirect.
+ * was lost. It never retries and never follows a redirect. It uses HTTP/1.1 (decision 50).
  */
 public final class OutboundHttpTransport implements AutoCloseable {
+  private static final int MAX_HANDSHAKES_PER_SERVER = 16;
+
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final OutboundHttpSettings settings;
   private final InstantSource clock;
   private final OutboundClient client;
   private final LoadingCache<TlsIdentity, OutboundClient> identified;
   private final EgressGuard egress;
+
+  /** Hundreds of simultaneous handshakes would share the processor, and all time out together. */
+  private final LoadingCache<String, Semaphore> handshakes =
+      CacheBuilder.newBuilder()
+          .weakValues()
+          .build(CacheLoader.from(() -> new Semaphore(MAX_HANDSHAKES_PER_SERVER, true)));
 
   public OutboundHttpTransport(
       OutboundHttpSettings settings, EgressSettings egress, InstantSource clock) {
@@ -91,20 +102,24 @@ public final class OutboundHttpTransport implements AutoCloseable {
         Optional.empty());
   }
 
-  OutboundResponse send(OutboundRequest outbound, Duration timeout, long maxBytes)
+  OutboundResponse send(OutboundRequest outbound, Duration timeout, Duration lease, long maxBytes)
       throws CallException {
     try (EgressGuard.Permit _ = egress.permit(outbound.uri())) {
-      return exchange(outbound, timeout, maxBytes);
+      String server = outbound.uri().getHost() + ":" + outbound.uri().getPort();
+      var turn = new OutboundClient.Turn(handshakes.getUnchecked(server), lease);
+      boolean isRepeatable = !outbound.classifier().writes();
+      var limits = new OutboundClient.Limits(timeout, Optional.of(turn), isRepeatable);
+      return exchange(outbound, limits, maxBytes);
     }
   }
 
-  private OutboundResponse exchange(OutboundRequest outbound, Duration timeout, long maxBytes)
-      throws CallException {
+  private OutboundResponse exchange(
+      OutboundRequest outbound, OutboundClient.Limits limits, long maxBytes) throws CallException {
     var http = outbound.identity().map(identified::getUnchecked).orElse(client);
     HttpRequest request = toHttpRequest(outbound);
     try {
       var body = BodySubscribers.mapping(BodySubscribers.ofInputStream(), it -> read(it, maxBytes));
-      return toResponse(outbound, http.send(request, _ -> body, timeout));
+      return toResponse(outbound, http.send(request, _ -> body, limits));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       String reason = "interrupted because the gateway is stopping";
@@ -114,7 +129,7 @@ public final class OutboundHttpTransport implements AutoCloseable {
     } catch (RequestNotSentException e) {
       throw EgressGuard.findDenial(e).orElseGet(() -> notSent(outbound, e.getMessage()));
     } catch (HttpTimeoutException _) {
-      throw noResponse(outbound, "timeout", 408, "no answer within " + timeout);
+      throw noResponse(outbound, "timeout", 408, "no answer within " + limits.timeout());
     } catch (IOException e) {
       throw noResponse(outbound, "communication", 502, "connection lost: " + e.getMessage());
     }
@@ -143,9 +158,13 @@ public final class OutboundHttpTransport implements AutoCloseable {
     return new OutboundResponse(status, response.headers(), received.bytes());
   }
 
-  private static HttpRequest toHttpRequest(OutboundRequest outbound) throws CallException {
+  private HttpRequest toHttpRequest(OutboundRequest outbound) throws CallException {
     try {
       var request = HttpRequest.newBuilder(outbound.uri());
+      boolean needsHttp2 =
+          settings.http2Hosts().stream()
+              .anyMatch(it -> it.equalsIgnoreCase(outbound.uri().getHost()));
+      request.version(needsHttp2 ? HttpClient.Version.HTTP_2 : HttpClient.Version.HTTP_1_1);
       request.header("User-Agent", "signalbox");
       Traces.propagate(request::setHeader);
       outbound

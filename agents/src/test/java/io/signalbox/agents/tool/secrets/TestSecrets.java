@@ -18,7 +18,8 @@ import java.util.Set;
 public final class TestSecrets {
   private static final OutboundHttpTransport LOOPBACK =
       new OutboundHttpTransport(
-          new OutboundHttpSettings(Duration.ofSeconds(10), Duration.ofSeconds(10), 1 << 20, 0),
+          new OutboundHttpSettings(
+              Duration.ofSeconds(10), Duration.ofSeconds(10), 1 << 20, 0, List.of()),
           new EgressSettings(List.of("127.0.0.1", "localhost"), List.of(), true, Set.of()),
           InstantSource.system());
 

@@ -24,8 +24,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -36,6 +38,27 @@ import javax.net.ssl.SSLContext;
  */
 public final class OutboundClient implements AutoCloseable {
   private static final String LOGIN = "Proxy-Authorization";
+
+  /** The JDK reports REFUSED_STREAM, and a stream above the last of a GOAWAY, only this way. */
+  private static final String UNPROCESSED = "request not processed by peer";
+
+  static {
+    // A write that meets the end of an idle connection has an unknown outcome. Many servers end one
+    // after five seconds, so the client must be first. The JDK reads this before its first client.
+    System.getProperties().putIfAbsent("jdk.httpclient.keepalive.timeout", "4");
+  }
+
+  /**
+   * The limits of one request.
+   *
+   * @param timeout covers the wait for a turn, the request and the handler
+   * @param turn if present, the request holds one of its permits until the connection is open
+   * @param isRepeatable whether the JDK may send a GET or HEAD again after losing the connection
+   */
+  public record Limits(Duration timeout, Optional<Turn> turn, boolean isRepeatable) {}
+
+  /** The permits for opening connections to one server, and the longest wait for one. */
+  public record Turn(Semaphore permits, Duration maxWait) {}
 
   private final HttpClient http;
   private final RenegotiationTracker renegotiations;
@@ -81,17 +104,26 @@ public final class OutboundClient implements AutoCloseable {
   /** Unlike a request's own timeout, which ends with the headers, this one covers the handler. */
   public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler, Duration timeout)
       throws IOException, InterruptedException {
-    return send(request, handler, Optional.of(timeout));
+    return send(request, handler, new Limits(timeout, Optional.empty(), true));
+  }
+
+  public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler, Limits limits)
+      throws IOException, InterruptedException {
+    return send(request, handler, Optional.of(limits));
   }
 
   private <T> HttpResponse<T> send(
-      HttpRequest request, BodyHandler<T> handler, Optional<Duration> timeout)
+      HttpRequest request, BodyHandler<T> handler, Optional<Limits> limits)
       throws IOException, InterruptedException {
     if (obeysLock) {
       OutboundLock.requireOpen();
     }
     Optional<ProxyServer> proxy = findProxy(request.uri());
-    Optional<ObservedBody> body = request.bodyPublisher().map(ObservedBody::new);
+    boolean mayRepeat =
+        limits.map(Limits::isRepeatable).orElse(true)
+            || !List.of("GET", "HEAD").contains(request.method());
+    Optional<ObservedBody> body =
+        request.bodyPublisher().map(it -> new ObservedBody(it, mayRepeat));
     HttpRequest.Builder copy = HttpRequest.newBuilder(request, (_, _) -> true);
     body.ifPresent(it -> copy.method(request.method(), it));
     proxy.flatMap(ProxyServer::authorization).ifPresent(it -> copy.setHeader(LOGIN, it));
@@ -101,7 +133,12 @@ public final class OutboundClient implements AutoCloseable {
     }
     int refusedWrites = 0;
     try {
-      var response = exchange(copy.build(), handler, timeout, body.filter(_ -> proxy.isPresent()));
+      var own = limits.orElse(new Limits(Duration.ofNanos(Long.MAX_VALUE), Optional.empty(), true));
+      var watched = body.filter(_ -> proxy.isPresent() || (!isPlain && own.turn.isPresent()));
+      var response =
+          limits.isEmpty() && watched.isEmpty()
+              ? http.send(copy.build(), handler)
+              : exchange(copy.build(), handler, own, watched);
       // The JDK returns a tunnel's 407 without a body. One from inside a tunnel is the server's.
       boolean isChallenge = response.headers().firstValue("Proxy-Authenticate").isPresent();
       boolean isFromProxy = proxy.isPresent() && (isPlain ? isChallenge : response.body() == null);
@@ -115,6 +152,9 @@ public final class OutboundClient implements AutoCloseable {
       throw NetworkFailure.proxyRefusal(407);
     } catch (IOException e) {
       int writes = body.map(ObservedBody::withdraw).orElse(Integer.MAX_VALUE);
+      if (UNPROCESSED.equals(e.getMessage())) {
+        throw new RequestNotSentException("it refused to process the request. Retry later.", e);
+      }
       throw new NetworkFailure(e, proxy)
           .toException(writes - refusedWrites, renegotiations.mayRenegotiate(request.uri()));
     } catch (InterruptedException e) {
@@ -127,25 +167,32 @@ public final class OutboundClient implements AutoCloseable {
   }
 
   private <T> HttpResponse<T> exchange(
-      HttpRequest request,
-      BodyHandler<T> handler,
-      Optional<Duration> timeout,
-      Optional<ObservedBody> proxied)
+      HttpRequest request, BodyHandler<T> handler, Limits limits, Optional<ObservedBody> watched)
       throws IOException, InterruptedException {
-    if (timeout.isEmpty() && proxied.isEmpty()) {
-      return http.send(request, handler);
-    }
-    Duration limit = timeout.orElse(Duration.ofNanos(Long.MAX_VALUE));
-    var pending = http.sendAsync(request, handler);
-    try {
-      if (proxied.isPresent()) {
-        // The JDK's connect timeout ends at the proxy, and covers neither the tunnel nor TLS.
-        long start = System.nanoTime();
-        var connected = CompletableFuture.anyOf(pending, proxied.get().started);
-        await(connected, Collections.min(List.of(limit, http.connectTimeout().orElse(limit))));
-        limit = limit.minusNanos(System.nanoTime() - start);
+    long start = System.nanoTime();
+    Supplier<Duration> left = () -> limits.timeout.minusNanos(System.nanoTime() - start);
+    Optional<Turn> turn = limits.turn.filter(_ -> watched.isPresent());
+    if (turn.isPresent()) {
+      Duration wait = Collections.min(List.of(limits.timeout, turn.get().maxWait));
+      if (!turn.get().permits.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS)) {
+        throw new HttpTimeoutException("no connection within " + wait);
       }
-      return await(pending, limit);
+    }
+    var pending = new CompletableFuture<HttpResponse<T>>();
+    try {
+      try {
+        pending = http.sendAsync(request, handler);
+        if (watched.isPresent()) {
+          // The JDK's connect timeout ends at a proxy, and then covers neither the tunnel nor TLS.
+          var connected = CompletableFuture.anyOf(pending, watched.get().started);
+          await(
+              connected,
+              Collections.min(List.of(left.get(), http.connectTimeout().orElseGet(left))));
+        }
+      } finally {
+        turn.ifPresent(it -> it.permits.release());
+      }
+      return await(pending, watched.isEmpty() ? limits.timeout : left.get());
     } finally {
       pending.cancel(true);
     }
@@ -205,11 +252,13 @@ public final class OutboundClient implements AutoCloseable {
   private static final class ObservedBody implements BodyPublisher {
     private final BodyPublisher content;
     private final CompletableFuture<Boolean> started = new CompletableFuture<>();
+    private final boolean mayRepeat;
     private int writes;
     private boolean isWithdrawn;
 
-    ObservedBody(BodyPublisher content) {
+    ObservedBody(BodyPublisher content, boolean mayRepeat) {
       this.content = content;
+      this.mayRepeat = mayRepeat;
     }
 
     /** Returns the count, and keeps a connection that opens later from sending the request. */
@@ -222,6 +271,9 @@ public final class OutboundClient implements AutoCloseable {
     public synchronized long contentLength() {
       if (isWithdrawn) {
         throw new CancellationException("The request was withdrawn.");
+      }
+      if (writes > 0 && !mayRepeat) {
+        throw new UncheckedIOException(new IOException("it ended without an answer"));
       }
       writes++;
       started.complete(true);

@@ -20,7 +20,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
@@ -92,11 +94,14 @@ class OutboundClientTest {
   @Test
   void aServerThatHangsUpInTheHandshakeGotNothing() throws Exception {
     try (var rude = new ServerSocket(0, 5, LOOPBACK);
+        var http1 =
+            new OutboundClient(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1));
         var thread = Executors.newVirtualThreadPerTaskExecutor()) {
       // The JDK reports this in several ways, depending on a race.
       for (int i = 0; i < 100; i++) {
+        OutboundClient client = i % 2 == 0 ? direct : http1;
         var call =
-            thread.submit(() -> post(direct, "https://127.0.0.1:" + rude.getLocalPort(), TIMEOUT));
+            thread.submit(() -> post(client, "https://127.0.0.1:" + rude.getLocalPort(), TIMEOUT));
         try (var socket = rude.accept()) {
           var _ = socket.getInputStream().read(new byte[List.of(0, 1, 8_192).get(i % 3)]);
         }
@@ -144,6 +149,31 @@ class OutboundClientTest {
     SSLContext tls = SSLContext.getInstance("TLS");
     tls.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
     return tls;
+  }
+
+  @Test
+  void aRequestWithoutATurnIsNotSentAndAFailedOneReturnsItsTurn() throws Exception {
+    var permits = new Semaphore(0);
+    var turn = Optional.of(new OutboundClient.Turn(permits, Duration.ofMillis(1)));
+    var limits = new OutboundClient.Limits(TIMEOUT, turn, false);
+    try (var closing = new ServerSocket(0, 5, LOOPBACK);
+        var thread = Executors.newVirtualThreadPerTaskExecutor()) {
+      var request =
+          HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + closing.getLocalPort()))
+              .POST(HttpRequest.BodyPublishers.noBody())
+              .build();
+      Callable<?> send = () -> direct.send(request, HttpResponse.BodyHandlers.discarding(), limits);
+      assertThatThrownBy(send::call)
+          .isInstanceOf(RequestNotSentException.class)
+          .hasRootCauseMessage("no connection within PT0.001S");
+      permits.release();
+      var call = thread.submit(send);
+      try (var _ = closing.accept()) {
+        assertThat(permits.availablePermits()).isZero();
+      }
+      assertThatThrownBy(call::get).cause().isInstanceOf(RequestNotSentException.class);
+      assertThat(permits.availablePermits()).isOne();
+    }
   }
 
   @Test
