@@ -1,12 +1,23 @@
 import { gateway, unwrap, type Schemas } from '../api/gateway'
-import { BoundMultiPicker, BoundPicker, BoundSelect } from '../forms/boundInputs'
+import { BoundJson, BoundMultiPicker, BoundPicker, BoundSelect } from '../forms/boundInputs'
 import type { Draft } from '../forms/draft'
 import { ResourceDialog } from '../forms/ResourceDialog'
 import { useNameChoices } from '../forms/useChoices'
 
-export const SENDER_LABELS = { github: 'GitHub', slack: 'Slack', standard: 'Standard Webhooks' }
+export const SENDER_LABELS = {
+  github: 'GitHub',
+  gitlab: 'GitLab',
+  jira: 'Jira',
+  linear: 'Linear',
+  slack: 'Slack',
+  stripe: 'Stripe',
+  svix: 'Svix',
+  standard: 'Standard Webhooks',
+  bearer: 'Bearer token',
+  custom: 'Another scheme',
+}
 
-const draftOf = ({ type, secret, teams }: Schemas['Hook']): Draft => ({ type, secret, teams })
+const draftOf = ({ type, secret, teams, scheme }: Schemas['Hook']): Draft => ({ type, secret, teams, scheme })
 
 interface Props {
   hook?: Schemas['Hook']
@@ -35,6 +46,11 @@ export function WebhookForm({ hook, prefix, done }: Props) {
       <BoundSelect at="/type" label="Sender" options={SENDER_LABELS} />
       <SecretField prefix={prefix} />
       {!prefix && <TeamsField />}
+      <BoundJson
+        at="/scheme"
+        label="Scheme"
+        hint='These fields replace those of the sender, such as {"header": "X-Signature"}.'
+      />
     </ResourceDialog>
   )
 }

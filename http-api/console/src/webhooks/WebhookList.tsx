@@ -8,6 +8,7 @@ import { CopyButton } from '../ui/CopyButton'
 import { Notice, SaveWarnings } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
 import { Card, Table } from '../ui/Table'
+import { timestamp } from '../ui/time'
 import { useLongList } from '../ui/useLongList'
 import { SENDER_LABELS, WebhookForm } from './WebhookForm'
 
@@ -72,7 +73,7 @@ export function WebhookList({ team, mayWrite }: { team?: string; mayWrite: boole
   )
 }
 
-function Address({ hook: { path, notice, shadowed } }: { hook: Schemas['Hook'] }) {
+function Address({ hook: { path, notice, shadowed, lastRefusal } }: { hook: Schemas['Hook'] }) {
   if (shadowed) return <Notice>The settings define a webhook of this name, which takes precedence.</Notice>
   if (!path) return <span className="quiet">Socket Mode</span>
   return (
@@ -80,6 +81,11 @@ function Address({ hook: { path, notice, shadowed } }: { hook: Schemas['Hook'] }
       <code>{PREFIX + path}</code>
       <CopyButton icon label="Copy the address" text={location.origin + PREFIX + path} />
       {notice && <Notice>{notice}</Notice>}
+      {lastRefusal && (
+        <p className="quiet">
+          Last refusal ({timestamp(lastRefusal.at)}): {lastRefusal.detail}
+        </p>
+      )}
     </>
   )
 }

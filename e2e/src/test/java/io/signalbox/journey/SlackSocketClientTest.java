@@ -31,6 +31,7 @@ class SlackSocketClientTest {
         new WebhookSettings(
             "slack",
             WebhookSettings.Kind.SLACK,
+            WebhookSettings.Kind.SLACK.preset(),
             "",
             "default",
             List.of(),

@@ -115,7 +115,8 @@ final class ApiEndpoints {
             settings.hooks(),
             modules.catalog(),
             dependencies.connections(),
-            RefusalQueue.of(system));
+            RefusalQueue.of(system),
+            modules.events());
     var kinds = dependencies.resourceKinds().with(new HookKind(hooks));
     RestEndpoints rest =
         new RestEndpoints(

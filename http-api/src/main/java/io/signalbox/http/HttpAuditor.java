@@ -343,6 +343,7 @@ final class HttpAuditor {
             "createdAt",
             "updatedAt",
             "lastUsedAt",
+            "lastRefusal",
             "warnings",
             "notice",
             "usage",

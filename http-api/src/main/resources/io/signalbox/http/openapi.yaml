@@ -885,7 +885,7 @@ paths:
       operationId: deliverHook
       summary: Receive a webhook
       description: >-
-        Verifies `X-Hub-Signature-256` (GitHub), `X-Slack-Signature` (Slack) or `webhook-signature` (Standard Webhooks) for the
+        Verifies the signature with the scheme of the
         hook in the settings, or else the stored hook of the tenant `default`, and publishes the delivery as a CloudEvent. For example, a GitHub delivery becomes
         `com.github.pull_request.opened` with the source `https://github.com/OWNER/REPO` and the delivery ID. Repeated deliveries
         are deduplicated. A button click in a Slack approval message decides the approval instead. Slack's clicks and commands
@@ -894,7 +894,7 @@ paths:
       security: []
       requestBody: {required: true, content: {application/json: {schema: {}}, application/x-www-form-urlencoded: {schema: {}}}}
       responses:
-        "200": {description: "A click, a command or a `url_verification` from Slack was received. The body is empty for a command or a dialog, and while the outcome is unknown.", content: {application/json: {schema: {type: object}}}}
+        "200": {description: "A delivery from Linear was stored, or a click, a command or a `url_verification` from Slack was received. The body is empty for a command or a dialog, and while the outcome is unknown.", content: {application/json: {schema: {type: object}}}}
         "202":
           description: Stored and queued for delivery.
           content:
@@ -914,7 +914,7 @@ paths:
       security: []
       requestBody: {required: true, content: {application/json: {schema: {}}, application/x-www-form-urlencoded: {schema: {}}}}
       responses:
-        "200": {description: "A click, a command or a `url_verification` from Slack was received. The body is empty for a command or a dialog, and while the outcome is unknown.", content: {application/json: {schema: {type: object}}}}
+        "200": {description: "A delivery from Linear was stored, or a click, a command or a `url_verification` from Slack was received. The body is empty for a command or a dialog, and while the outcome is unknown.", content: {application/json: {schema: {type: object}}}}
         "202":
           description: Stored and queued for delivery.
           content:
@@ -6542,7 +6542,8 @@ components:
       type: object
       required: [type, secret]
       properties:
-        type: {enum: [github, slack, standard], description: The sender's signature scheme and payload format.}
+        type: {enum: [github, slack, standard, svix, stripe, jira, linear, gitlab, bearer, custom], description: The preset of the sender's signature scheme and payload format.}
+        scheme: {$ref: "#/components/schemas/HookScheme"}
         secret: {type: string, description: The name of the signing secret. A team's hook needs a secret of that team.}
         teams: {type: array, maxItems: 50, items: {type: string}, description: "The teams that get its events while teams are separated. The default is all teams, or the team that owns the hook."}
     Hook:
@@ -6550,7 +6551,13 @@ components:
       required: [name, type, teams]
       properties:
         name: {type: string}
-        type: {enum: [github, slack, standard]}
+        type: {enum: [github, slack, standard, svix, stripe, jira, linear, gitlab, bearer, custom]}
+        scheme: {$ref: "#/components/schemas/HookScheme"}
+        lastRefusal:
+          type: object
+          description: The last delivery that the hook refused within 30 days.
+          required: [at, code, detail]
+          properties: {at: {type: string, format: date-time}, code: {type: string}, detail: {type: string}}
         secret: {type: string, description: The name of a stored hook's secret.}
         teams: {type: array, items: {type: string}}
         path: {type: string, description: The path to which the sender posts. Only a GET returns it.}
@@ -6561,6 +6568,24 @@ components:
         digest: {type: string}
         createdAt: {type: string, format: date-time}
         warnings: {type: array, items: {type: object}}
+    HookScheme:
+      type: object
+      description: "The fields that differ from the type's preset. A template names places of a delivery, such as `{X-Id}`, `{Signature:t}` or `{/data/id}`."
+      properties:
+        header: {type: string, description: The header with the signature.}
+        prefix: {type: string, description: The text before each signature.}
+        separator: {type: string, description: The text between several signatures.}
+        signed: {type: string, description: "The template of the signed text, with `{body}`. If it is empty, the header holds the secret itself."}
+        algorithm: {enum: [sha256, sha1, sha512]}
+        encoding: {enum: [hex, base64]}
+        key: {enum: [text, whsec]}
+        id: {type: string, description: The template of the delivery's ID.}
+        type: {type: string, description: The template of the event's type.}
+        time: {type: string, description: The template of the time of signing.}
+        timeFormat: {enum: [seconds, milliseconds, rfc3339]}
+        tolerance: {type: string, description: The greatest age of a delivery as an ISO 8601 duration.}
+        uniqueSignature: {type: boolean, description: "Equal signed texts are one delivery, whatever their IDs are."}
+        status: {type: integer, minimum: 200, maximum: 202, description: The status for an accepted delivery.}
     HookPage:
       type: object
       required: [items]

@@ -44,6 +44,9 @@ final class Fakes {
                         world.deadLetters.removeIf(letter -> letter.id().equals(it.id()))
                             ? new EventCommand.Reply.Resent()
                             : new EventCommand.Reply.Refused(new Refusal.NotFound("none")));
+            case EventCommand.NoteHookRefusal _ -> {}
+            case EventCommand.ListHookRefusals it ->
+                it.replyTo().tell(new EventCommand.Reply.HookRefusals(Map.of()));
             case EventCommand.Subscribe _, EventCommand.Unsubscribe _ ->
                 throw new IllegalArgumentException("no run lives here");
           }

@@ -1,5 +1,6 @@
 package io.signalbox.http.hooks;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
@@ -16,13 +17,14 @@ import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.connection.StoredSecret;
+import io.signalbox.protocol.event.HookRefusal;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.run.SecretMarker;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -39,8 +41,10 @@ public record HookKind(WebhookDirectory directory) implements ResourceKind<HookK
    *
    * @param secret the name of the secret with which deliveries are signed
    * @param teams the teams that get its events; without any, all do
+   * @param scheme the fields in which its scheme differs from the type's preset
    */
-  public record Definition(WebhookSettings.Kind type, String secret, List<String> teams) {
+  public record Definition(
+      WebhookSettings.Kind type, String secret, List<String> teams, Optional<JsonNode> scheme) {
     public Definition {
       teams = List.copyOf(teams);
     }
@@ -57,11 +61,13 @@ public record HookKind(WebhookDirectory directory) implements ResourceKind<HookK
 
   @Override
   public Definition parse(String name, JsonFieldReader fields) {
-    fields.ignore("path", "notice", "shadowed");
-    String type = fields.requiredChoice("type", List.of("github", "slack", "standard"));
+    fields.ignore("path", "notice", "shadowed", "lastRefusal");
+    var kind = WebhookSettings.Kind.of(fields.requiredChoice("type", WebhookSettings.Kind.NAMES));
     Optional<String> owner = StoredSecret.teamOf(name);
     String secret = fields.requiredText("secret");
-    if (!SecretMarker.NAME.matcher(secret).matches() || secret.startsWith("whsec_")) {
+    if (!SecretMarker.NAME.matcher(secret).matches()
+        || secret.startsWith("whsec_")
+        || WebhookSettings.isPublicKey(secret)) {
       fields.addError("secret", "must be the name of a secret, not the secret itself");
     } else if (!StoredSecret.teamOf(secret).equals(owner)) {
       // A lead could otherwise replace the secret of a hook that reaches other teams.
@@ -75,14 +81,24 @@ public record HookKind(WebhookDirectory directory) implements ResourceKind<HookK
     } else if (owner.isPresent() && !teams.stream().allMatch(owner.get()::equals)) {
       fields.addError("teams", "must name only the team that owns the hook, " + owner.get());
     }
-    var kind = WebhookSettings.Kind.valueOf(type.toUpperCase(Locale.ROOT));
-    return new Definition(kind, secret, owner.map(List::of).orElse(teams));
+    Optional<JsonNode> scheme = fields.object("scheme").filter(it -> !it.isEmpty());
+    return new Definition(kind, secret, owner.map(List::of).orElse(teams), scheme);
   }
 
   @Override
   public Catalog.Saved store(ResourceContext context, String name, Definition hook) {
     checkAuthor(context.call(), name, hook);
     context.formatLevel().require(9, "A stored hook");
+    if (!hook.type().isInFormat9() || hook.scheme().isPresent()) {
+      context.formatLevel().require(12, "This type or scheme of a hook");
+    }
+    // A preset can depend on the form of the secret, which may change later.
+    for (String secret : List.of("", WebhookScheme.ENCODED_SECRET)) {
+      var _ = WebhookScheme.of(hook.type(), secret, hook.scheme());
+    }
+    if (directory.isPublicKey(context.tenant(), hook.secret())) {
+      throw WebhookDirectory.refusePublicKey(hook.secret());
+    }
     if (directory.findConfigured(context.tenant(), name).isPresent()) {
       throw ProblemException.conflict(
           "The hook '%s' is defined in the gateway's settings. Change it there, or choose another name."
@@ -125,8 +141,11 @@ public record HookKind(WebhookDirectory directory) implements ResourceKind<HookK
   @Override
   public Function<CatalogResource, ObjectNode> renderer(
       ResourceContext context, List<CatalogResource> items) {
+    Map<String, HookRefusal> refusals =
+        items.isEmpty() ? Map.of() : directory.findLastRefusals(context.tenant());
     return stored -> {
       ObjectNode json = toJson(stored).put("path", pathOf(context.tenant(), stored.name()));
+      addRefusal(json, stored.name(), refusals);
       try {
         var _ = directory.resolve(context.tenant(), stored);
         return json;
@@ -139,12 +158,20 @@ public record HookKind(WebhookDirectory directory) implements ResourceKind<HookK
   @Override
   public List<ObjectNode> configured(String tenant) {
     List<ObjectNode> items = new ArrayList<>();
-    for (WebhookSettings hook : directory.configured(tenant)) {
+    List<WebhookSettings> hooks = directory.configured(tenant);
+    Map<String, HookRefusal> refusals =
+        hooks.isEmpty() ? Map.of() : directory.findLastRefusals(tenant);
+    for (WebhookSettings hook : hooks) {
       ObjectNode json = Json.object().put("name", hook.name()).put("source", "file");
       json.put("type", hook.kind().text()).set("teams", Json.tree(hook.teams()));
+      addRefusal(json, hook.name(), refusals);
       items.add(hook.secret().isBlank() ? json : json.put("path", pathOf(tenant, hook.name())));
     }
     return items;
+  }
+
+  private static void addRefusal(ObjectNode json, String hook, Map<String, HookRefusal> refusals) {
+    Optional.ofNullable(refusals.get(hook)).ifPresent(it -> json.set("lastRefusal", Json.tree(it)));
   }
 
   private String pathOf(String tenant, String name) {
@@ -153,6 +180,6 @@ public record HookKind(WebhookDirectory directory) implements ResourceKind<HookK
 
   @Override
   public ObjectNode toSpec(ObjectNode response) {
-    return response.without("path");
+    return response.without(List.of("path", "lastRefusal"));
   }
 }

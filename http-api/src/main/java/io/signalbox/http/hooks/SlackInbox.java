@@ -64,7 +64,9 @@ public record SlackInbox(
     Supplier<CompletionStage<JsonNode>> publish =
         () ->
             publisher.publish(
-                hook, WebhookEventMapper.fromSlack(payload, deliveryId, clock.instant()));
+                hook,
+                WebhookEventMapper.fromSlack(payload, deliveryId, clock.instant()),
+                Optional.empty());
     if (isEvent(payload)) {
       return publish.get().thenApply(Optional::of);
     }

@@ -1,6 +1,7 @@
 package io.signalbox.http.hooks;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.signalbox.http.core.ModuleClient;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.protocol.Refusal;
@@ -10,6 +11,9 @@ import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.connection.ConnectionDirectory;
+import io.signalbox.protocol.event.EventCommand;
+import io.signalbox.protocol.event.HookRefusal;
+import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
@@ -33,12 +37,15 @@ public final class WebhookDirectory {
   private final Catalog catalog;
   private final ConnectionDirectory connections;
   private final RefusalQueue refusals;
+  private final ModuleClient<EventCommand, EventCommand.Reply> events;
 
   public WebhookDirectory(
       Map<String, WebhookSettings> configured,
       Catalog catalog,
       ConnectionDirectory connections,
-      RefusalQueue refusals) {
+      RefusalQueue refusals,
+      ModuleClient<EventCommand, EventCommand.Reply> events) {
+    this.events = events;
     this.refusals = refusals;
     this.configured = configured;
     this.catalog = catalog;
@@ -80,6 +87,11 @@ public final class WebhookDirectory {
       if (e.refusal() instanceof Refusal.Conflict) {
         List<String> teams = HookKind.Definition.of(stored).teams();
         report(tenant, stored.name(), teams, RefusalQueue.HOOK_SECRET_UNUSABLE);
+        noteRefusal(
+            tenant,
+            stored.name(),
+            RefusalQueue.HOOK_SECRET_UNUSABLE,
+            "The hook's secret could not be used.");
       }
       throw e;
     }
@@ -90,6 +102,30 @@ public final class WebhookDirectory {
     List<Optional<String>> told = teams.stream().map(Optional::of).toList();
     for (Optional<String> team : told.isEmpty() ? List.of(Optional.<String>empty()) : told) {
       refusals.addOfSender(tenant, new Owner("hook:" + hook, team, Optional.empty()), code);
+    }
+  }
+
+  /** Keeps a refusal for the hook's owner. The detail must not quote the request. */
+  void noteRefusal(String tenant, String hook, String code, String detail) {
+    var refusal = new HookRefusal(NodeClock.now(), code, detail);
+    events.target().tell(new EventCommand.NoteHookRefusal(tenant, hook, refusal));
+  }
+
+  /** Returns the last refusal of each of the tenant's hooks that has one. */
+  Map<String, HookRefusal> findLastRefusals(String tenant) {
+    var reply =
+        events.ask(
+            EventCommand.Reply.HookRefusals.class,
+            it -> new EventCommand.ListHookRefusals(tenant, it));
+    return Blocking.await(reply).byHook();
+  }
+
+  /** Returns whether the secret exists and is a public key. */
+  boolean isPublicKey(String tenant, String secret) {
+    try {
+      return WebhookSettings.isPublicKey(connections.signingSecret(tenant, secret).value().text());
+    } catch (RefusalException _) {
+      return false;
     }
   }
 
@@ -112,7 +148,12 @@ public final class WebhookDirectory {
     HookKind.Definition hook = HookKind.Definition.of(stored);
     ConnectionDirectory.SigningSecret secret = connections.signingSecret(tenant, hook.secret());
     String value = secret.value().text();
-    if (!WebhookSignatures.isUsable(value)) {
+    if (WebhookSettings.isPublicKey(value)) {
+      throw refusePublicKey(hook.secret());
+    }
+    WebhookScheme scheme = WebhookScheme.of(hook.type(), value, hook.scheme());
+    if (value.isBlank()
+        || ((scheme.signature().decodesKey() || hook.type().isInFormat9()) && !hasKey(value))) {
       throw RefusalException.conflict(
           "The secret '%s' is blank, or has no Base64 text after whsec_. Store another value."
               .formatted(hook.secret()));
@@ -120,10 +161,24 @@ public final class WebhookDirectory {
     return new WebhookSettings(
         stored.name(),
         hook.type(),
+        scheme,
         value,
         tenant,
         hook.teams(),
         secret.storedBy(),
         Optional.empty());
+  }
+
+  static RefusalException refusePublicKey(String secret) {
+    return RefusalException.conflict(
+        "The secret '%s' %s".formatted(secret, WebhookSettings.PUBLIC_KEY_RULE));
+  }
+
+  private static boolean hasKey(String secret) {
+    try {
+      return WebhookScheme.decodeKey(secret).length > 0;
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
   }
 }

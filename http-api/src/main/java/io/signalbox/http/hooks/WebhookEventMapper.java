@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * Converts verified webhook deliveries to CloudEvents. The event ID is the delivery ID, so a
@@ -49,11 +50,32 @@ final class WebhookEventMapper {
     return event(id, "https://slack.com/team/" + team, type, Optional.empty(), now, payload);
   }
 
-  static CloudEvent fromStandardWebhook(ApiCall call, String hook, Instant now) {
-    JsonNode payload = call.json();
-    String type = text(payload.path("type")).orElse("webhook." + hook);
-    String id = requiredHeader(call, "webhook-id");
-    return event(id, EventAudience.HOOK_SOURCE + hook, type, Optional.empty(), now, payload);
+  /** A delivery with neither an ID nor a fingerprint is always a new event. */
+  static CloudEvent fromScheme(
+      WebhookSettings hook,
+      DeliveryTemplate.Delivery delivery,
+      Optional<String> fingerprint,
+      Instant now) {
+    JsonNode payload = delivery.payload().apply("");
+    // A number can be an ID, but no type.
+    var texts =
+        new DeliveryTemplate.Delivery(
+            delivery.headers(),
+            delivery.body(),
+            it -> payload.at(it).isTextual() ? payload.at(it) : Json.object());
+    String type = hook.scheme().type().fill(texts).orElse("webhook." + hook.name());
+    String id =
+        hook.scheme()
+            .id()
+            .fill(delivery)
+            .or(() -> fingerprint)
+            .orElseGet(() -> UUID.randomUUID().toString());
+    if (id.isBlank() || id.length() > 256) {
+      throw ProblemException.malformed(
+          "The delivery's ID, %s, is blank or longer than 256 characters."
+              .formatted(hook.scheme().id().text()));
+    }
+    return event(id, EventAudience.HOOK_SOURCE + hook.name(), type, Optional.empty(), now, payload);
   }
 
   /**

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ModuleClient;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.CausingPerson;
 import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.event.CloudEvent;
@@ -13,29 +14,39 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Stores the event of a verified delivery for the hook's teams. */
 public record WebhookPublisher(
     ModuleClient<EventCommand, EventCommand.Reply> events, FormatLevel formatLevel) {
-  /** Completes with the receipt for the sender once the event is stored. */
-  CompletionStage<JsonNode> publish(WebhookSettings hook, CloudEvent received) {
+  /**
+   * Completes with the receipt for the sender once the event is stored.
+   *
+   * @param fingerprint identifies the delivery apart from its ID
+   */
+  CompletionStage<JsonNode> publish(
+      WebhookSettings hook, CloudEvent received, Optional<String> fingerprint) {
     if (hook.teams().size() > 1) {
       formatLevel.require(9, "A hook for several teams");
     }
     CloudEvent event = hook.teams().isEmpty() ? received : addressToTeams(hook, received);
     ObjectNode receipt =
         Json.object().put("source", event.source()).put("id", event.id()).put("type", event.type());
+    // The signed key is first, so that a replay under a new ID stores nothing.
+    List<String> keys =
+        Stream.concat(fingerprint.stream().map(it -> "signed " + it), Stream.of("id " + event.id()))
+            .map(it -> Sha256.hexOfLines(event.source(), EventAudience.nameOf(event), it))
+            .toList();
     return events
         .ask(
             EventCommand.Reply.Accepted.class,
-            replyTo -> new EventCommand.Publish(hook.tenant(), List.of(event), replyTo))
+            replyTo -> new EventCommand.Publish(hook.tenant(), List.of(event), "", keys, replyTo))
         .thenApply(accepted -> receipt.put("fresh", accepted.fresh() > 0));
   }
 
   private static CloudEvent addressToTeams(WebhookSettings hook, CloudEvent event) {
     // Duplicates are detected per tenant, and one team's delivery must not displace another's.
-    // Only the source of a standard delivery names its hook.
-    String prefix = hook.kind() == WebhookSettings.Kind.STANDARD ? "" : hook.name() + ":";
+    String prefix = hook.kind().usesTemplates() ? "" : hook.name() + ":";
     Optional<CausingPerson> signer =
         hook.secretStoredBy()
             .map(it -> new CausingPerson(it, CausingPerson.Via.KEY, Optional.empty()));

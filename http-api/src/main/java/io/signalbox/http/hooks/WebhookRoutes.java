@@ -1,12 +1,13 @@
 package io.signalbox.http.hooks;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Suppliers;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.Urgency;
-import io.signalbox.protocol.ErrorCode;
+import io.signalbox.http.hooks.DeliveryTemplate.Delivery;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.event.CloudEvent;
@@ -16,6 +17,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Receives inbound webhooks by their name. Nothing is parsed until the signature is verified. */
@@ -34,87 +36,52 @@ public record WebhookRoutes(
     var served = hooks.find(tenant, name).filter(it -> !it.secret().isBlank());
     WebhookSettings hook =
         served.orElseThrow(() -> ProblemException.notFound("There is no webhook with this name."));
-    Instant now = clock.instant();
-    if (!hasValidSignature(hook, call, now)) {
-      ProblemException problem = signatureProblem(hook, call, now);
-      // A request without any signature does not come from the hook's sender.
-      if (!signature(hook, call).isEmpty()) {
-        hooks.report(hook.tenant(), hook.name(), hook.teams(), problem.errorCodeId());
+    try {
+      return accept(hook, call);
+    } catch (ProblemException e) {
+      if (e.status() != 401 && e.status() < 500) {
+        // The problem's own detail may quote the body.
+        String detail = "The signature is valid, but the body or the delivery's ID cannot be read.";
+        hooks.noteRefusal(hook.tenant(), hook.name(), e.errorCodeId(), detail);
       }
-      throw problem.withHeader("WWW-Authenticate", "Signature");
+      throw e;
     }
-    return switch (hook.kind()) {
-      case GITHUB -> publish(hook, WebhookEventMapper.fromGitHub(call, now));
-      case STANDARD ->
-          publish(hook, WebhookEventMapper.fromStandardWebhook(call, hook.name(), now));
-      case SLACK -> handleSlack(hook, call);
-    };
   }
 
-  private static String signature(WebhookSettings hook, ApiCall call) {
-    return switch (hook.kind()) {
-      case GITHUB -> header(call, "X-Hub-Signature-256");
-      case SLACK -> header(call, "X-Slack-Signature");
-      case STANDARD -> header(call, "webhook-signature");
-    };
-  }
-
-  private static boolean hasValidSignature(WebhookSettings hook, ApiCall call, Instant now) {
-    byte[] body = call.body().toArrayUnsafe();
-    return switch (hook.kind()) {
-      case GITHUB -> WebhookSignatures.verifyGitHub(hook.secret(), body, signature(hook, call));
-      case SLACK ->
-          WebhookSignatures.verifySlack(
-              hook.secret(),
-              body,
-              header(call, "X-Slack-Request-Timestamp"),
-              signature(hook, call),
-              now);
-      case STANDARD ->
-          WebhookSignatures.verifyStandard(
-              hook.secret(),
-              body,
-              header(call, "webhook-id"),
-              header(call, "webhook-timestamp"),
-              signature(hook, call),
-              now);
-    };
-  }
-
-  /**
-   * Distinguishes a stale timestamp from a wrong signature, so that the audit trail separates
-   * replays from forgeries.
-   */
-  private static ProblemException signatureProblem(
-      WebhookSettings hook, ApiCall call, Instant now) {
-    String timestamp =
-        switch (hook.kind()) {
-          case GITHUB -> "";
-          case SLACK -> header(call, "X-Slack-Request-Timestamp");
-          case STANDARD -> header(call, "webhook-timestamp");
-        };
-    return timestamp.isEmpty() || WebhookSignatures.isRecent(timestamp, now)
-        ? ProblemException.of(
-                401, "bad-signature", "The signature is not valid. " + signatureRequirement(hook))
-            .withCode(ErrorCode.SIGNATURE_INVALID)
-        : ProblemException.of(
-                401, "stale-signature", "The signature has expired. " + signatureRequirement(hook))
-            .withCode(ErrorCode.SIGNATURE_EXPIRED);
+  private ApiResponse accept(WebhookSettings hook, ApiCall call) {
+    Instant now = clock.instant();
+    Supplier<JsonNode> payload = Suppliers.memoize(call::json);
+    var delivery = new Delivery(call::header, call.body(), it -> payload.get().at(it));
+    Optional<ProblemException> problem = hook.scheme().findProblem(hook.secret(), delivery, now);
+    if (problem.isPresent()) {
+      String code = problem.get().errorCodeId();
+      // A request without any signature may not come from the hook's sender.
+      boolean isSigned = hook.scheme().signature().find(delivery).isPresent();
+      if (isSigned) {
+        hooks.report(hook.tenant(), hook.name(), hook.teams(), code);
+      }
+      String missing =
+          "The request has no header %s. Check the hook's type."
+              .formatted(hook.scheme().signature().header());
+      hooks.noteRefusal(
+          hook.tenant(), hook.name(), code, isSigned ? problem.get().detail() : missing);
+      throw problem.get().withHeader("WWW-Authenticate", "Signature");
+    }
+    if (hook.kind() == WebhookSettings.Kind.SLACK) {
+      return handleSlack(hook, call);
+    }
+    Optional<String> fingerprint = hook.scheme().fingerprint(delivery);
+    CloudEvent event =
+        hook.kind().usesTemplates()
+            ? WebhookEventMapper.fromScheme(hook, delivery, fingerprint, now)
+            : WebhookEventMapper.fromGitHub(call, now);
+    JsonNode receipt = Blocking.await(publisher.publish(hook, event, fingerprint));
+    return new ApiResponse.JsonResponse(
+        hook.scheme().status(), Optional.of(receipt), Map.of(), Optional.empty());
   }
 
   private static String header(ApiCall call, String name) {
     return call.header(name).orElse("");
-  }
-
-  private static String signatureRequirement(WebhookSettings hook) {
-    return switch (hook.kind()) {
-      case GITHUB ->
-          "X-Hub-Signature-256 must be a signature of the body made with the webhook's secret.";
-      case SLACK ->
-          "X-Slack-Signature must be a signature of the body made within the last five minutes.";
-      case STANDARD ->
-          "webhook-signature must be a signature of the body made within the last five minutes.";
-    };
   }
 
   private ApiResponse handleSlack(WebhookSettings hook, ApiCall call) {
@@ -131,9 +98,5 @@ public record WebhookRoutes(
     int status = SlackInbox.isEvent(payload) ? 202 : 200;
     return new ApiResponse.JsonResponse(
         status, receipt.filter(_ -> hasBody), Map.of(), Optional.empty());
-  }
-
-  private ApiResponse publish(WebhookSettings hook, CloudEvent event) {
-    return ApiResponse.accepted(Blocking.await(publisher.publish(hook, event)));
   }
 }

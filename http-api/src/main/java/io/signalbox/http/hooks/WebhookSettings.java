@@ -2,15 +2,20 @@ package io.signalbox.http.hooks;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import io.signalbox.http.core.ResourceNames;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.LowerCaseEnum;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.support.settings.SettingsBinder;
 import java.net.URI;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The settings of one webhook. {@code toString} omits the secrets, so they never appear in a log.
@@ -23,6 +28,7 @@ import java.util.Set;
 public record WebhookSettings(
     String name,
     Kind kind,
+    WebhookScheme scheme,
     String secret,
     String tenant,
     List<String> teams,
@@ -30,8 +36,10 @@ public record WebhookSettings(
     Optional<SocketMode> socketMode) {
   private static final int MAX_TEAMS = 50;
   static final String TEAMS_RULE = "must hold at most " + MAX_TEAMS + " names of teams";
+  static final String PUBLIC_KEY_RULE =
+      "is a public key (whpk_), and such signatures are not supported. Use a shared secret (whsec_).";
   private static final Set<String> KEYS =
-      Set.of("type", "secret", "tenant", "teams", "app-token", "api-url");
+      Set.of("type", "scheme", "secret", "tenant", "teams", "app-token", "api-url");
 
   /**
    * The app-level token with which the gateway connects to Slack, and the address of Slack's Web
@@ -48,7 +56,39 @@ public record WebhookSettings(
   public enum Kind implements LowerCaseEnum {
     GITHUB,
     SLACK,
-    STANDARD;
+    STANDARD,
+    SVIX,
+    STRIPE,
+    JIRA,
+    LINEAR,
+    GITLAB,
+    BEARER,
+    CUSTOM;
+
+    static final List<String> NAMES = Stream.of(values()).map(Kind::text).toList();
+
+    static Kind of(String name) {
+      return valueOf(name.toUpperCase(Locale.ROOT));
+    }
+
+    /** Returns the preset without changes. */
+    public WebhookScheme preset() {
+      return WebhookScheme.of(this, "", Optional.empty());
+    }
+
+    /** Returns whether a node of release 0.6 knows the type. */
+    boolean isInFormat9() {
+      return this == GITHUB || this == SLACK || this == STANDARD;
+    }
+
+    /** Returns whether the scheme makes the event, whose source then names the hook. */
+    boolean usesTemplates() {
+      return this != GITHUB && this != SLACK;
+    }
+
+    boolean allowsChangeOf(String field) {
+      return usesTemplates() || (this == GITHUB && field.equals("uniqueSignature"));
+    }
 
     /**
      * A holder of the secret can click as any approver, so a hook for some teams decides nothing.
@@ -71,15 +111,9 @@ public record WebhookSettings(
       checkArgument(KEYS.contains(key), "unknown key %s.%s", path, key);
     }
     String type = config.getString("type");
-    Kind kind =
-        switch (type) {
-          case "github" -> Kind.GITHUB;
-          case "slack" -> Kind.SLACK;
-          case "standard" -> Kind.STANDARD;
-          default ->
-              throw new IllegalArgumentException(
-                  path + ".type must be github, slack or standard, not " + type);
-        };
+    checkArgument(
+        Kind.NAMES.contains(type), "%s.type must be one of %s, not %s", path, Kind.NAMES, type);
+    Kind kind = Kind.of(type);
     String tenant = config.hasPath("tenant") ? config.getString("tenant") : "default";
     boolean usesSocket = config.hasPath("app-token");
     if ((usesSocket && kind != Kind.SLACK) || (!usesSocket && config.hasPath("api-url"))) {
@@ -91,7 +125,23 @@ public record WebhookSettings(
         usesSocket ? Optional.of(socketMode(path, config)) : Optional.empty();
     List<String> teams = config.hasPath("teams") ? config.getStringList("teams") : List.of();
     checkArgument(areValidTeams(teams), "%s.teams %s", path, TEAMS_RULE);
-    return new WebhookSettings(name, kind, secret, tenant, teams, Optional.empty(), socket);
+    checkArgument(!isPublicKey(secret), "%s.secret %s", path, PUBLIC_KEY_RULE);
+    Optional<JsonNode> changes =
+        config.hasPath("scheme")
+            ? Optional.of(Json.tree(config.getObject("scheme").unwrapped()))
+            : Optional.empty();
+    try {
+      WebhookScheme scheme = WebhookScheme.of(kind, secret, changes);
+      return new WebhookSettings(
+          name, kind, scheme, secret, tenant, teams, Optional.empty(), socket);
+    } catch (RefusalException e) {
+      throw new IllegalArgumentException(path + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Anybody could sign deliveries with a public key of Standard Webhooks. */
+  static boolean isPublicKey(String secret) {
+    return secret.strip().startsWith("whpk_");
   }
 
   static boolean areValidTeams(List<String> teams) {

@@ -24,7 +24,7 @@ public record EventAudience(Optional<Owner> owner) {
    */
   public static final String ATTRIBUTE = "signalboxaudience";
 
-  /** Precedes the name of a standard webhook in the source of its events. */
+  /** Precedes the name of a hook in the source of its events, except for GitHub and Slack. */
   public static final String HOOK_SOURCE = "urn:signalbox:hook:";
 
   private static final String TEAMS = "team:";

@@ -4,6 +4,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.EventFilter;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -15,15 +16,27 @@ public sealed interface EventCommand {
    * effect only once.
    *
    * @param emitter the ID of the run that emits the events, or the empty text
+   * @param deliveryKeys identify a webhook's delivery; if one is known, nothing is published
    */
-  record Publish(String tenant, List<CloudEvent> events, String emitter, ActorRef<Reply> replyTo)
+  record Publish(
+      String tenant,
+      List<CloudEvent> events,
+      String emitter,
+      List<String> deliveryKeys,
+      ActorRef<Reply> replyTo)
       implements EventCommand {
+    public Publish(
+        String tenant, List<CloudEvent> events, String emitter, ActorRef<Reply> replyTo) {
+      this(tenant, events, emitter, List.of(), replyTo);
+    }
+
     public Publish(String tenant, List<CloudEvent> events, ActorRef<Reply> replyTo) {
       this(tenant, events, "", replyTo);
     }
 
     public Publish {
       events = List.copyOf(events);
+      deliveryKeys = List.copyOf(deliveryKeys);
     }
   }
 
@@ -57,6 +70,12 @@ public sealed interface EventCommand {
   /** Retries the delivery of a dead letter. */
   record Resend(String tenant, String id, ActorRef<Reply> replyTo) implements EventCommand {}
 
+  /** Replaces a hook's last refusal. A node writes these together, at most once a second. */
+  record NoteHookRefusal(String tenant, String hook, HookRefusal refusal) implements EventCommand {}
+
+  /** Lists the last refusals of a tenant's hooks. */
+  record ListHookRefusals(String tenant, ActorRef<Reply> replyTo) implements EventCommand {}
+
   /** The replies of the event router. */
   sealed interface Reply {
     /** The events were accepted, and {@code fresh} of them were new. */
@@ -71,6 +90,13 @@ public sealed interface EventCommand {
       public DeadLetters {
         unreadable = List.copyOf(unreadable);
         items = List.copyOf(items);
+      }
+    }
+
+    /** The last refusal of each hook that has one. */
+    record HookRefusals(Map<String, HookRefusal> byHook) implements Reply {
+      public HookRefusals {
+        byHook = Map.copyOf(byHook);
       }
     }
 

@@ -46,6 +46,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class EventRouter {
   private static final Logger LOG = LoggerFactory.getLogger(EventRouter.class);
+  private static final Duration REFUSAL_DELAY = Duration.ofSeconds(1);
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
   /** Writes that no caller waits for are batched for at most this long. */
@@ -62,6 +63,9 @@ public final class EventRouter {
   private final WriteBatcher<RunId> runs;
   private final PolledQuery due;
   private final PolledQuery trimming;
+  private final Map<List<String>, EventCommand.NoteHookRefusal> hookRefusals =
+      new LinkedHashMap<>();
+  private CompletableFuture<?> lastRefusalWrite = CompletableFuture.completedFuture(0);
   private boolean polling;
   private CompletableFuture<Void> lastTrim = CompletableFuture.completedFuture(null);
 
@@ -74,6 +78,9 @@ public final class EventRouter {
 
   /** Triggers the batched writes that no caller waits for. */
   private record Flush() {}
+
+  /** Triggers the write of the hooks' refusals. */
+  private record WriteRefusals() {}
 
   /** Triggers the deletion of expired rows. */
   private record Trim() {}
@@ -152,6 +159,7 @@ public final class EventRouter {
               dispatcher.deliver(it.found());
               claimNext();
             }
+            case WriteRefusals _ -> writeHookRefusals();
             case Flush _ -> writeSubscriptions();
             case Poll _ -> {
               if (due.isDue()) {
@@ -204,6 +212,32 @@ public final class EventRouter {
       }
       case EventCommand.ListDeadLetters l -> answer(l.replyTo(), tables.deadLetters(l));
       case EventCommand.Resend r -> answer(r.replyTo(), tables.resend(r));
+      case EventCommand.NoteHookRefusal it -> {
+        if (hookRefusals.isEmpty()) {
+          timers.startSingleTimer(new WriteRefusals(), REFUSAL_DELAY);
+        }
+        hookRefusals.put(List.of(it.tenant(), it.hook()), it);
+      }
+      case EventCommand.ListHookRefusals it -> {
+        var recent = List.copyOf(hookRefusals.values());
+        answer(
+            it.replyTo(),
+            lastRefusalWrite
+                .handle((_, _) -> recent)
+                .thenCompose(own -> tables.hookRefusals(it.tenant(), own)));
+      }
+    }
+  }
+
+  /** Anybody can cause refusals, so they get one statement at a time. */
+  private void writeHookRefusals() {
+    if (lastRefusalWrite.isDone()) {
+      lastRefusalWrite =
+          tables.storeHookRefusals(List.copyOf(hookRefusals.values())).toCompletableFuture();
+      warnOnFailure(lastRefusalWrite, "Could not store the refusals of hooks");
+      hookRefusals.clear();
+    } else {
+      timers.startSingleTimer(new WriteRefusals(), REFUSAL_DELAY);
     }
   }
 

@@ -229,6 +229,19 @@ final class EventStore {
         connection -> DeadLetterTable.page(connection, query.tenant(), query.limit(), before));
   }
 
+  CompletionStage<Integer> storeHookRefusals(List<EventCommand.NoteHookRefusal> refusals) {
+    return database.call(it -> HookTables.storeRefusals(it, refusals));
+  }
+
+  /** The node's refusals that may not be stored yet are written first. */
+  CompletionStage<Reply> hookRefusals(String tenant, List<EventCommand.NoteHookRefusal> recent) {
+    return database.call(
+        it -> {
+          HookTables.storeRefusals(it, recent);
+          return new Reply.HookRefusals(HookTables.findRefusals(it, tenant));
+        });
+  }
+
   CompletionStage<Reply> resend(EventCommand.Resend command) {
     return database.call(connection -> resend(connection, command.tenant(), command.id()));
   }
@@ -273,6 +286,7 @@ final class EventStore {
                 + DeadLetterTable.trim(connection, settings.keepDeadLetters(), max)
                 + DeliveryTable.trimStarts(connection, settings)
                 + ListenedKeyTable.trim(connection, max)
+                + HookTables.trim(connection, max)
                 + BacklogFinder.trim(connection);
     Runnable sweepInbox =
         () -> {
@@ -298,11 +312,12 @@ final class EventStore {
 
     static Published publish(
         Connection connection,
-        List<EventCommand.Publish> publications,
+        List<EventCommand.Publish> requested,
         Map<String, List<EventTrigger>> scheduled,
         EventSettings settings,
         boolean keeps)
         throws SQLException {
+      List<EventCommand.Publish> publications = HookTables.withoutRepeats(connection, requested);
       List<Arrival> arrivals = new ArrayList<>();
       for (EventCommand.Publish publication : publications) {
         publication
@@ -317,13 +332,13 @@ final class EventStore {
           && !EventInbox.separateAudiences(connection, named).equals(named)) {
         // A concurrent publication has taken an ID. Starting again keeps the events in order.
         connection.rollback();
-        return publish(connection, publications, scheduled, settings, keeps);
+        return publish(connection, requested, scheduled, settings, keeps);
       }
       if (inserted.size() < named.size()
           && !EventInbox.findHeld(connection, named, false).isEmpty()) {
         connection.rollback();
         EventInbox.displaceHeld(connection, named);
-        return publish(connection, publications, scheduled, settings, keeps);
+        return publish(connection, requested, scheduled, settings, keeps);
       }
       DeliveryCollector collector = new DeliveryCollector(connection, settings);
       collector.add(TriggerMatcher.find(connection, inserted, scheduled));

@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.http.hooks;
+
+import org.jspecify.annotations.NullMarked;
