@@ -5,7 +5,7 @@ document:
   dsl: '1.0.3'
   namespace: compliance
   name: check-access
-  version: '2.0.0'
+  version: '3.0.0'
   title: Check the credentials of the compliance review
 
 input:
@@ -13,7 +13,7 @@ input:
     document:
       type: object
       required: [owner, repo]
-      properties: { owner: { type: string }, repo: { type: string } }
+      properties: { owner: { type: string }, repo: { type: string }, allowUnlisted: { type: boolean } }
 
 use:
   functions:
@@ -53,10 +53,11 @@ do:
               row: ${ .rows[0] }
               checks:
                 - name: The repository is listed
-                  detail: Add it to team.yaml if it is missing.
-                  status: ${ if .rows != [] then "passed" elif $context.Settings.checks[0].status == "failed" then "warning" else "failed" end }
+                  detail: Add it to team.yaml, or its data class is unknown.
+                  status: ${ if .rows != [] then "passed" elif $workflow.input.allowUnlisted or $context.Settings.checks[0].status == "failed" then "warning" else "failed" end }
       catch: { do: [{ report: { call: unavailable, with: { detail: '${ $error.detail }' } } }] }
-      export: { as: '${ $context + { Repository: ., row: ({ jira_project: "COMP", slack_channel: "C0COMPLIANCE" } + $context.team.fallback + .row) } }' }
+      # Without a team.yaml, the review uses the sample's project and channel.
+      export: { as: '${ $context + { Repository: ., row: (($context.team // { fallback: { jira_project: "COMP", slack_channel: "C0COMPLIANCE" } }).fallback + .row) } }' }
 
   - services:
       fork:
@@ -68,6 +69,7 @@ do:
                     with: { tool: github.check-access, arguments: '${ $workflow.input | { owner, repo } }' }
               catch: { do: [{ report: { call: unavailable, with: { detail: '${ $error.detail }' } } }] }
           - jira:
+              if: ${ $context.row.jira_project != null }
               try:
                 - checkJira:
                     call: tool
@@ -76,6 +78,7 @@ do:
                       arguments: '${ $context | { project: .row.jira_project, type: (.team.ticket.type // "Task"), status: (.team.ticket.closed // "Done") } }'
               catch: { do: [{ report: { call: unavailable, with: { detail: '${ $error.detail }' } } }] }
           - slack:
+              if: ${ $context.row.slack_channel != null }
               try:
                 - checkSlack:
                     call: tool
@@ -96,12 +99,12 @@ do:
                         checks:
                           - name: The reviewer answers
                             status: ${ if .metadata.scripted then "warning" else "passed" end }
-                            detail: It is scripted, so no model reads the changes. Set a model in reviewer.json.
+                            detail: It is scripted, so no model reads the changes. Give it a model, as README.md describes.
               catch: { do: [{ report: { call: unavailable, with: { detail: '${ $error.detail }' } } }] }
       output:
         as: >-
-          ${ { Settings: $context.Settings, Repository: $context.Repository, GitHub: .[0], Jira: .[1], Slack: .[2], Agent: .[3] }
-           | [to_entries[] | .key as $service | .value.checks[]
+          ${ { Settings: $context.Settings, Repository: $context.Repository, GitHub: .[0], Jira: (select($context.row.jira_project)[1] // {}), Slack: (select($context.row.slack_channel)[2] // {}), Agent: .[3] }
+           | [to_entries[] | .key as $service | .value.checks // [] | .[]
               | { status, text: ("\($service): \(.name)" + (if .status == "passed" then "" else ". \(.detail)" end)) }]
            | group_by(.status) | map({ (.[0].status): map(.text) }) | add }
 

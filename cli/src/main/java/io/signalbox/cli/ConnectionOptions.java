@@ -50,7 +50,8 @@ public final class ConnectionOptions {
     }
   }
 
-  private static void installNetwork(URI gateway) throws CliException {
+  /** Makes the clients that are created from now on use the proxy and authorities of a server. */
+  public static void installNetwork(URI gateway) throws CliException {
     try {
       network(
               gateway,

@@ -32,6 +32,7 @@ import io.signalbox.cli.resource.DiffCommand;
 import io.signalbox.cli.resource.ExportCommand;
 import io.signalbox.cli.resource.GetResourceCommand;
 import io.signalbox.cli.resource.ListResourcesCommand;
+import io.signalbox.cli.setup.SetupReviewCommand;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -92,8 +93,8 @@ final class SignalboxCommand {
         .verbs(TrustToolsCommand.class, LauncherCommands.connector(), LauncherCommands.sandbox());
     noun(AgentsCommand.class, "Manage the versions, drafts, knowledge and jobs of agents.")
         .verbs(DraftsCommand.class, KnowledgeCommand.class, OpenJobCommand.class);
-    group("workflows", "Run and test workflows, send events and list schedules.")
-        .verbs(StartRunCliCommand.class, SchedulesCommand.class)
+    group("workflows", "Run and test workflows, and set up the compliance review.")
+        .verbs(StartRunCliCommand.class, SchedulesCommand.class, SetupReviewCommand.class)
         .verb("test", LauncherCommands.tryWorkflows())
         .verb("send-events", EventsCommand.class);
     noun(RunsCommand.class, "List, show, search, watch, retry and cancel runs, or ask why.")

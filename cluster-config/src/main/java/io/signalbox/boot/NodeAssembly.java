@@ -232,7 +232,7 @@ final class NodeAssembly implements AutoCloseable {
       RuntimeModule.Services runtime,
       SharedAgentServices sharedServices,
       ClusterUpgrade upgrade) {
-    var missingCredentials = ToolSourceAssembly.missingCredentials(settings.agents().tools());
+    var missingCredentials = ToolSourceAssembly.missingCredentials(agentSettings.tools());
     var detectors = agents.detectors();
     var providers = settings.agents().models().providerNames();
     var directory = agents.connections();

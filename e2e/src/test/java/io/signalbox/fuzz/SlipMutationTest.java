@@ -103,7 +103,7 @@ class SlipMutationTest {
               new PolicyKind(),
               new TaintRuleKind(),
               new ToolKind(
-                  Map.of(),
+                  _ -> Map.of(),
                   (_, _) -> Optional.empty(),
                   new SecretUseCheck(ConnectionDirectory.EMPTY)),
               new McpServerKind(new SecretUseCheck(ConnectionDirectory.EMPTY)))

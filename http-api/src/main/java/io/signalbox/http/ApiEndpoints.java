@@ -45,6 +45,7 @@ import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.freeze.CopyFreeze;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -72,7 +73,7 @@ final class ApiEndpoints {
             settings.callTimeout(),
             settings.heartbeat(),
             dependencies.mcp(),
-            dependencies.missingCredentials().keySet());
+            dependencies.missingCredentials().andThen(Map::keySet));
     JobService jobs = new JobService(modules, starter, ClientConnections.of(system), shared);
     ModelRequestService models =
         new ModelRequestService(

@@ -45,7 +45,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param mcp sends requests to federated Model Context Protocol servers
  * @param links the service for approval links
  * @param blobs the store for large values
- * @param missingCredentials for each built-in tool that cannot work yet, how to configure it
+ * @param missingCredentials by tenant, how to configure each built-in tool that cannot work yet
  * @param resourceKinds the kinds of tenant resources to serve
  * @param extensions creates the routes and services of all extensions
  * @param models the models of the configured providers
@@ -66,7 +66,7 @@ public record HttpDependencies(
     BlobStore blobs,
     SharedAgentServices sharedServices,
     SignOnServices signOn,
-    Map<String, String> missingCredentials,
+    Function<String, Map<String, String>> missingCredentials,
     ResourceKindRegistry resourceKinds,
     ConnectionDirectory connections,
     Function<RouteContext, ApiParts> extensions,

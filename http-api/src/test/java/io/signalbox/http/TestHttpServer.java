@@ -121,7 +121,7 @@ final class TestHttpServer {
         new InMemoryBlobStore(),
         UnavailableAgentServices.ONE,
         UnavailableAgentServices.SIGN_ON,
-        Map.of(),
+        _ -> Map.of(),
         TestResourceKinds.builtIn(
             () -> Map.of("ticket", new TicketDetectorSpec()), Set.of("openai")),
         ConnectionDirectory.EMPTY,

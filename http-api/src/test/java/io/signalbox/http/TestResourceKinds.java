@@ -59,7 +59,7 @@ public final class TestResourceKinds {
         providers,
         ConnectionDirectory.EMPTY,
         NO_MODELS,
-        Map.of(),
+        _ -> Map.of(),
         (_, _) -> Optional.empty());
   }
 }

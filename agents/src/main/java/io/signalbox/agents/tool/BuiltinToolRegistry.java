@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.tool.http.OutboundHttpTransport;
+import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.ToolExecutor;
 import io.signalbox.agents.tool.support.ToolOutcomes;
 import io.signalbox.protocol.Json;
@@ -27,10 +28,10 @@ final class BuiltinToolRegistry {
   private final Map<String, ToolExecutor> executors = new HashMap<>();
   private final List<ToolDefinition> definitions = new ArrayList<>();
 
-  BuiltinToolRegistry(ToolSettings settings, OutboundHttpTransport transport) {
+  BuiltinToolRegistry(ToolSettings settings, OutboundHttpTransport transport, SecretStore secrets) {
     executors.put(ECHO, call -> ToolOutcomes.succeeded(call.arguments()));
     definitions.addAll(readDefinitions(BuiltinToolRegistry.class));
-    settings.toolSets().forEach(it -> add(it.definitions(), it.executors(transport)));
+    settings.toolSets().forEach(it -> add(it.definitions(), it.executors(transport, secrets)));
   }
 
   private void add(List<ToolDefinition> tools, Map<String, ToolExecutor> added) {

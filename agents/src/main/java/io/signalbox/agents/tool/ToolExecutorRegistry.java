@@ -92,8 +92,8 @@ public final class ToolExecutorRegistry implements AutoCloseable {
     this.clock = clock;
     this.transport = new OutboundHttpTransport(settings.http(), settings.egress(), clock);
     this.datasources = new SqlDatasourceRegistry(settings.datasources(), settings.gateway());
-    this.builtins = new BuiltinToolRegistry(settings, transport);
     this.secretStore = new SecretStore(settings.secrets(), clock);
+    this.builtins = new BuiltinToolRegistry(settings, transport, secretStore);
     this.credentials = new ConfiguredCredentials(settings);
     var authorizations = new AuthorizationResolver(new OAuthTokenCache(settings.tokens()));
     var users = new UserCredentials(secretStore, transport, settings.tokens());

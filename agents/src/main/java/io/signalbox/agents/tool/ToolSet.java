@@ -45,6 +45,12 @@ public interface ToolSet {
     return Map.of();
   }
 
+  /** Replaces the method above in tools that read their {@link #secretName}. */
+  default Map<String, ToolExecutor> executors(
+      OutboundHttpTransport transport, SecretStore secrets) {
+    return executors(transport);
+  }
+
   /** Creates the executors of whole kinds of tool or of call, such as {@code openapi}, by kind. */
   default Map<String, ToolExecutor> kindExecutors(Context node) {
     return Map.of();
@@ -62,6 +68,11 @@ public interface ToolSet {
 
   /** Names the environment variables that an operator must set before the tools can work. */
   default Optional<String> missingVariables() {
+    return Optional.empty();
+  }
+
+  /** Names the secret with which a tenant can supply its own credentials instead. */
+  default Optional<String> secretName() {
     return Optional.empty();
   }
 }

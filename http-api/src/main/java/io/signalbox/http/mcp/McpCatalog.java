@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,7 +32,7 @@ import org.apache.pekko.http.javadsl.model.AttributeKey;
 record McpCatalog(
     ModuleClients modules,
     McpAccountOffers accounts,
-    Set<String> unconfiguredTools,
+    Function<String, Set<String>> unconfiguredTools,
     RefusalQueue refusals) {
   static final String AGENT_PREFIX = "agent.";
   static final String WORKFLOW_PREFIX = "workflow.";
@@ -185,7 +186,7 @@ record McpCatalog(
     var policies = modules.access().policies();
     return policies
         .findDeniedTools(view.caller().tenant(), view.caller().caller(), tools)
-        .thenApply(denied -> Sets.union(denied, unconfiguredTools));
+        .thenApply(denied -> Sets.union(denied, unconfiguredTools.apply(view.caller().tenant())));
   }
 
   private static ArrayNode render(

@@ -24,7 +24,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  * @param timeout how long a session may take to respond
  * @param callTimeout how long to wait for a call before reporting it as still running
  * @param federated sends requests to the federated servers that provide prompts and resources
- * @param unconfiguredTools the built-in tools whose service has no credentials
+ * @param unconfiguredTools by tenant, the built-in tools whose service has no credentials
  */
 public record McpEndpoints(
     ActorSystem<?> system,
@@ -34,7 +34,7 @@ public record McpEndpoints(
     Duration callTimeout,
     Duration heartbeat,
     McpDirectRequest.Sender federated,
-    Set<String> unconfiguredTools) {
+    Function<String, Set<String>> unconfiguredTools) {
 
   /** Returns the endpoints of {@code /mcp}, its metadata, and the MCP endpoint of jobs. */
   public List<HttpEndpoint> endpoints(

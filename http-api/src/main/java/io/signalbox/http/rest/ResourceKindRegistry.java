@@ -32,6 +32,7 @@ import io.signalbox.protocol.tool.ToolHealth;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -66,7 +67,7 @@ public final class ResourceKindRegistry {
       Set<String> modelProviders,
       ConnectionDirectory connections,
       ModelDirectory models,
-      Map<String, String> missingCredentials,
+      Function<String, Map<String, String>> missingCredentials,
       ToolHealth.Source toolHealth) {
     SecretUseCheck secrets = new SecretUseCheck(connections);
     return new ResourceKindRegistry(List.of(), List.of(), PermissionKinds.BUILT_IN)

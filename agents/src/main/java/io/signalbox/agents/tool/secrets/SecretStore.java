@@ -117,6 +117,11 @@ public final class SecretStore {
     return node.has(name);
   }
 
+  /** Returns whether the tenant of this view has stored the secret. */
+  public boolean isStored(String name) {
+    return stored.containsKey(name);
+  }
+
   /** Returns the names of the node's secrets. */
   public Set<String> configuredNames() throws CallException {
     return Set.copyOf(node.all().keySet());

@@ -1,6 +1,7 @@
 package io.signalbox.sandbox.github;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.sandbox.SandboxCredential;
 import io.signalbox.sandbox.SandboxJournal;
 import io.signalbox.sandbox.SandboxJson;
@@ -10,10 +11,12 @@ import io.signalbox.sandbox.SandboxRouter;
 import io.signalbox.sandbox.SandboxRouter.Match;
 import io.signalbox.sandbox.SimulatedService;
 import io.signalbox.sandbox.github.SimulatedPullRequests.PullRequest;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** Simulates {@code https://api.github.com} under {@code /github}. */
+/** Simulates GitHub's API and the pages of its Apps under {@code /github}. */
 public final class SimulatedGitHub implements SimulatedService {
   private static final int MAX_DIFF_FILES = 300;
   private static final int MAX_LISTED_FILES = 3_000;
@@ -22,7 +25,8 @@ public final class SimulatedGitHub implements SimulatedService {
   private static final String COMMENTS = "/repos/{owner}/{repo}/issues/{number}/comments";
 
   private final SandboxCredential credential;
-  private final SimulatedGitHubApp app;
+  private final SimulatedGitHubApps apps;
+  private final SimulatedManifestFlow manifests;
   private final SimulatedGitHubAccess access;
   private final SimulatedPullRequests pulls;
   private final SimulatedGitHubStatuses statuses;
@@ -30,8 +34,9 @@ public final class SimulatedGitHub implements SimulatedService {
 
   public SimulatedGitHub(String token, SimulatedPullRequests pulls, SandboxJournal journal) {
     this.credential = new SandboxCredential(token);
-    this.app = new SimulatedGitHubApp(credential);
-    this.access = new SimulatedGitHubAccess(credential, app);
+    this.apps = new SimulatedGitHubApps(credential, pulls);
+    this.manifests = new SimulatedManifestFlow(apps, pulls);
+    this.access = new SimulatedGitHubAccess(credential, apps);
     this.pulls = pulls;
     SimulatedGitHubComments comments = new SimulatedGitHubComments(journal);
     this.statuses = new SimulatedGitHubStatuses(journal, pulls);
@@ -66,7 +71,7 @@ public final class SimulatedGitHub implements SimulatedService {
                 "POST",
                 "/repos/{owner}/{repo}/statuses/{sha}",
                 "set-status",
-                match -> withRepository(match, statuses::create))
+                match -> withRepository(match, it -> statuses.create(it, author(it))))
             .on(
                 "GET",
                 "/repos/{owner}/{repo}/commits/{sha}/statuses",
@@ -97,14 +102,10 @@ public final class SimulatedGitHub implements SimulatedService {
                         _ -> SimulatedGitHubErrors.of(422, "The sandbox opens no pull requests.")))
             .on(
                 "GET",
-                REPOSITORY + "/installation",
-                "get-installation",
-                match -> withRepository(match, _ -> app.installation()))
-            .on(
-                "POST",
-                "/app/installations/" + SimulatedGitHubApp.INSTALLATION + "/access_tokens",
-                "create-token",
-                match -> app.createToken(match.request()));
+                REPOSITORY + "/pulls",
+                "list-pull-requests",
+                match -> withRepository(match, this::listPullRequests))
+            .on("GET", "/installation/repositories", "list-repositories", apps::listRepositories);
   }
 
   @Override
@@ -113,20 +114,42 @@ public final class SimulatedGitHub implements SimulatedService {
   }
 
   @Override
-  public String operation(SandboxRequest request) {
+  public String operation(SandboxRequest received) {
+    SandboxRequest request = withoutApiPrefix(received);
     return request.path().size() == 5 && wantsDiff(request)
         ? "get-diff"
-        : routes.operation(request);
+        : Stream.of(manifests.routes(), apps.routes())
+            .map(it -> it.operation(request))
+            .filter(it -> !it.equals("unknown"))
+            .findFirst()
+            .orElseGet(() -> routes.operation(request));
   }
 
   @Override
-  public SandboxResponse handle(SandboxRequest request) {
+  public SandboxResponse handle(SandboxRequest received) {
+    SandboxRequest request = withoutApiPrefix(received);
     return access.withRateHeaders(
-        access
-            .check(request, operation(request))
+        SimulatedGitHubAccess.checkUserAgent(request)
+            .or(() -> manifests.routes().handle(request))
+            .or(() -> apps.routes().handle(request))
+            .or(() -> access.check(request, operation(request)))
             .or(() -> routes.handle(request))
             .orElseGet(SimulatedGitHubErrors::notFound)
             .withHeader("X-GitHub-Media-Type", "github.v3; format=json"));
+  }
+
+  /** GitHub Enterprise Server has its API under {@code /api/v3}. */
+  private static SandboxRequest withoutApiPrefix(SandboxRequest request) {
+    List<String> path = request.path();
+    return path.size() > 2 && path.subList(0, 2).equals(List.of("api", "v3"))
+        ? new SandboxRequest(
+            request.method(),
+            path.subList(2, path.size()),
+            request.query(),
+            request.headers(),
+            request.body(),
+            request.baseUrl() + "/api/v3")
+        : request;
   }
 
   @Override
@@ -135,9 +158,11 @@ public final class SimulatedGitHub implements SimulatedService {
         "token",
         credential::configure,
         "app",
-        app::register,
+        apps::register,
+        "manifests",
+        manifests::skipTime,
         "pull-request",
-        pulls::change,
+        command -> apps.announce(pulls.change(command)),
         "status-creator",
         statuses::configureCreator,
         "rate-limits",
@@ -184,6 +209,17 @@ public final class SimulatedGitHub implements SimulatedService {
   private static SandboxResponse getRepository(Match match) {
     return SandboxResponse.json(
         200, SandboxJson.object().put("full_name", repository(match)).put("archived", false));
+  }
+
+  /** Returns the account to which GitHub attributes what the request writes. */
+  private JsonNode author(Match match) {
+    ObjectNode user = SimulatedGitHubComments.user();
+    apps.findToken(match.request()).ifPresent(it -> user.put("login", it.app().slug() + "[bot]"));
+    return user;
+  }
+
+  private SandboxResponse listPullRequests(Match match) {
+    return SimulatedGitHubPaging.toResponse(match.request(), pulls.listOpen(repository(match)));
   }
 
   private SandboxResponse listCommits(Match match) {

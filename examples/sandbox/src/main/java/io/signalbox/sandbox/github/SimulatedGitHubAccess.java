@@ -15,33 +15,33 @@ final class SimulatedGitHubAccess {
   private static final int HOURLY_LIMIT = 5_000;
   private static final String CLIENT = "client";
   private static final Map<String, String> PERMISSIONS =
-      Map.of(
-          "get-pull-request", "pull_requests",
-          "list-files", "pull_requests",
-          "list-comments", "pull_requests",
-          "create-comment", "pull_requests",
-          "create-pull-request", "pull_requests",
-          "get-diff", "contents",
-          "list-commits", "contents",
-          "get-tree", "contents",
-          "set-status", "statuses",
-          "list-statuses", "statuses");
+      Map.ofEntries(
+          Map.entry("get-pull-request", "pull_requests"),
+          Map.entry("list-pull-requests", "pull_requests"),
+          Map.entry("list-files", "pull_requests"),
+          Map.entry("list-comments", "pull_requests"),
+          Map.entry("create-comment", "pull_requests"),
+          Map.entry("create-pull-request", "pull_requests"),
+          Map.entry("get-diff", "contents"),
+          Map.entry("list-commits", "contents"),
+          Map.entry("get-tree", "contents"),
+          Map.entry("set-status", "statuses"),
+          Map.entry("list-statuses", "statuses"));
 
   private final SandboxCredential credential;
-  private final SimulatedGitHubApp app;
+  private final SimulatedGitHubApps apps;
   private final SandboxRateLimiter requests =
       new SandboxRateLimiter(HOURLY_LIMIT, Duration.ofHours(1));
   private final SandboxRateLimiter writesPerMinute =
       new SandboxRateLimiter(80, Duration.ofMinutes(1));
   private final SandboxRateLimiter writesPerHour = new SandboxRateLimiter(500, Duration.ofHours(1));
 
-  SimulatedGitHubAccess(SandboxCredential credential, SimulatedGitHubApp app) {
+  SimulatedGitHubAccess(SandboxCredential credential, SimulatedGitHubApps apps) {
     this.credential = credential;
-    this.app = app;
+    this.apps = apps;
   }
 
-  /** Returns GitHub's refusal of the request, if there is one. */
-  Optional<SandboxResponse> check(SandboxRequest request, String operation) {
+  static Optional<SandboxResponse> checkUserAgent(SandboxRequest request) {
     if (request.header("user-agent").isEmpty()) {
       return Optional.of(
           SandboxResponse.text(
@@ -50,8 +50,12 @@ final class SimulatedGitHubAccess {
               "Request forbidden by administrative rules. Please make sure your request has a"
                   + " User-Agent header."));
     }
-    Optional<String> token =
-        request.header("authorization").map(it -> it.replaceFirst("(?i)^(bearer|token) ", ""));
+    return Optional.empty();
+  }
+
+  /** Returns GitHub's refusal of the request, if there is one. */
+  Optional<SandboxResponse> check(SandboxRequest request, String operation) {
+    Optional<String> token = tokenOf(request);
     if (token.isEmpty()) {
       // GitHub reports a private repository as not found to an anonymous client.
       return Optional.of(
@@ -59,9 +63,11 @@ final class SimulatedGitHubAccess {
               ? SimulatedGitHubErrors.notFound()
               : SimulatedGitHubErrors.of(401, "Requires authentication"));
     }
-    return List.of("get-installation", "create-token").contains(operation)
-        ? app.checkJwt(token.get())
-        : checkToken(request, token.get(), operation).or(() -> checkRate(request));
+    return checkToken(request, token.get(), operation).or(() -> checkRate(request));
+  }
+
+  static Optional<String> tokenOf(SandboxRequest request) {
+    return request.header("authorization").map(it -> it.replaceFirst("(?i)^(bearer|token) ", ""));
   }
 
   SandboxResponse configureRateLimits(JsonNode command) {
@@ -78,18 +84,25 @@ final class SimulatedGitHubAccess {
 
   private Optional<SandboxResponse> checkToken(
       SandboxRequest request, String token, String operation) {
-    Optional<SimulatedGitHubApp.Token> issued = app.findToken(token);
+    Optional<SimulatedGitHubApps.Token> issued = apps.findToken(request);
     if (issued.isEmpty() && (!credential.matches(token) || credential.isExpired())) {
       return Optional.of(SimulatedGitHubErrors.of(401, "Bad credentials"));
     }
-    List<String> covered = issued.map(SimulatedGitHubApp.Token::repositories).orElse(List.of());
-    if (!covered.isEmpty()
-        && request.path().size() > 2
-        && !covered.contains(request.path().get(2))) {
+    List<String> path = request.path();
+    if (path.size() > 2 && issued.filter(it -> !it.covers(path.get(1), path.get(2))).isPresent()) {
       return Optional.of(SimulatedGitHubErrors.notFound());
     }
     String caller = issued.isPresent() ? "integration" : "personal access token";
-    return credential.allows(PERMISSIONS.getOrDefault(operation, "metadata"))
+    String permission = PERMISSIONS.getOrDefault(operation, "metadata");
+    String level =
+        issued
+            .map(it -> it.app().manifest.at("/default_permissions/" + permission).asText())
+            .orElse("write");
+    boolean isGranted =
+        permission.equals("metadata")
+            || level.equals("write")
+            || (level.equals("read") && request.method().equals("GET"));
+    return isGranted && credential.allows(permission)
         ? Optional.empty()
         : Optional.of(SimulatedGitHubErrors.of(403, "Resource not accessible by " + caller));
   }

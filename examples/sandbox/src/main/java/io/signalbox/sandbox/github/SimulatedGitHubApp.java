@@ -2,124 +2,120 @@ package io.signalbox.sandbox.github;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.sandbox.SandboxCredential;
 import io.signalbox.sandbox.SandboxJson;
-import io.signalbox.sandbox.SandboxRequest;
-import io.signalbox.sandbox.SandboxResponse;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PublicKey;
-import java.security.Signature;
-import java.security.spec.X509EncodedKeySpec;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Base64;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.util.Locale;
 import java.util.UUID;
+import java.util.function.Predicate;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 
-/** A GitHub App that is installed on every repository, and the tokens of its installation. */
+/** A private GitHub App with its one installation and its webhook. */
 final class SimulatedGitHubApp {
-  static final int INSTALLATION = 7;
-  private static final long MAX_JWT_SECONDS = 600;
+  private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(10);
 
-  private record Registration(String id, PublicKey key) {}
+  final String id;
+  final String owner;
+  final JsonNode manifest;
+  final PublicKey key;
+  final String webhookSecret = UUID.randomUUID().toString().replace("-", "");
 
-  /** An installation token. Without repositories, it covers all of them. */
-  record Token(Instant expiry, List<String> repositories) {}
+  /** The deliveries of its webhook, newest first. */
+  final List<ObjectNode> deliveries = new ArrayList<>();
 
-  private final SandboxCredential credential;
-  private final Map<String, Token> tokens = new HashMap<>();
-  private Optional<Registration> registration = Optional.empty();
+  private int installation;
+  private Predicate<String> repositories = _ -> false;
 
-  SimulatedGitHubApp(SandboxCredential credential) {
-    this.credential = credential;
+  SimulatedGitHubApp(String id, String owner, JsonNode manifest, PublicKey key) {
+    this.id = id;
+    this.owner = owner;
+    this.manifest = manifest;
+    this.key = key;
   }
 
-  /** Registers {@code {"id", "publicKey"}} and revokes all installation tokens. */
-  SandboxResponse register(JsonNode command) {
-    String pem = command.path("publicKey").asText().replaceAll("-----[A-Z ]+-----", "");
-    try {
-      PublicKey key =
-          KeyFactory.getInstance("RSA")
-              .generatePublic(new X509EncodedKeySpec(Base64.getMimeDecoder().decode(pem)));
-      registration = Optional.of(new Registration(command.path("id").asText(), key));
-    } catch (GeneralSecurityException | IllegalArgumentException _) {
-      return SandboxResponse.problem(
-          400, "The body needs an \"id\" and an RSA \"publicKey\" in PEM.");
+  static String slugOf(String name) {
+    return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-").replaceAll("^-|-$", "");
+  }
+
+  String slug() {
+    return slugOf(manifest.path("name").asText());
+  }
+
+  void install(int installationId, Predicate<String> chosen) {
+    installation = installationId;
+    repositories = chosen;
+  }
+
+  /** Returns the ID of the installation, or 0 if there is none. */
+  int installation() {
+    return installation;
+  }
+
+  boolean covers(String repository) {
+    return repositories.test(repository.toLowerCase(Locale.ROOT));
+  }
+
+  ObjectNode toJson(String site) {
+    ObjectNode json = SandboxJson.object().put("id", Long.parseLong(id)).put("slug", slug());
+    json.put("name", manifest.path("name").asText());
+    json.put("html_url", site + "/github-apps/" + slug()).putObject("owner").put("login", owner);
+    return json;
+  }
+
+  /** Sends a signed webhook once, as GitHub does. Only an address on this machine is called. */
+  void deliver(String event, JsonNode payload) {
+    JsonNode hook = manifest.path("hook_attributes");
+    if (!hook.has("url") || !hook.path("active").asBoolean(true)) {
+      return;
     }
-    tokens.clear();
-    return SandboxResponse.empty(204);
+    String guid = UUID.randomUUID().toString();
+    int status = send(URI.create(hook.path("url").asText()), guid, event, payload.toString());
+    String failure = status == 0 ? "failed to connect to host" : "Invalid HTTP Response: " + status;
+    deliveries.addFirst(
+        SandboxJson.object()
+            .put("guid", guid)
+            .put("event", event)
+            .put("delivered_at", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString())
+            .put("status_code", status)
+            .put("status", status / 100 == 2 ? "OK" : failure));
   }
 
-  Optional<Token> findToken(String token) {
-    return Optional.ofNullable(tokens.get(token)).filter(it -> it.expiry().isAfter(Instant.now()));
-  }
-
-  Optional<SandboxResponse> checkJwt(String jwt) {
-    String[] parts = jwt.split("\\.", -1);
-    if (parts.length != 3 || registration.isEmpty() || !isSigned(parts, registration.get().key())) {
-      return refuse("A JSON web token could not be decoded");
+  private int send(URI url, String guid, String event, String body) {
+    if (!List.of("127.0.0.1", "localhost", "[::1]").contains(url.getHost())) {
+      return 0;
     }
-    JsonNode claims = decode(parts[1]);
-    long now = Instant.now().getEpochSecond();
-    if (!claims.path("iss").asText().equals(registration.get().id())) {
-      return refuse("'Issuer' claim ('iss') does not name this App");
+    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(new SecretKeySpec(webhookSecret.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
+      byte[] signature = mac.doFinal(body.getBytes(StandardCharsets.UTF_8));
+      HttpRequest request =
+          HttpRequest.newBuilder(url)
+              .timeout(DELIVERY_TIMEOUT)
+              .header("Content-Type", "application/json")
+              .header("X-GitHub-Event", event)
+              .header("X-GitHub-Delivery", guid)
+              .header("X-Hub-Signature-256", "sha256=" + HexFormat.of().formatHex(signature))
+              .POST(HttpRequest.BodyPublishers.ofString(body))
+              .build();
+      return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+    } catch (IOException | GeneralSecurityException _) {
+      return 0;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return 0;
     }
-    if (claims.path("iat").asLong(Long.MAX_VALUE) > now) {
-      return refuse("'Issued at' claim ('iat') must be in the past");
-    }
-    long remaining = claims.path("exp").asLong() - now;
-    return remaining > 0 && remaining <= MAX_JWT_SECONDS
-        ? Optional.empty()
-        : refuse("'Expiration time' claim ('exp') must be within the next ten minutes");
-  }
-
-  SandboxResponse installation() {
-    ObjectNode body =
-        SandboxJson.object().put("id", INSTALLATION).put("app_slug", "signalbox-sandbox");
-    ObjectNode permissions = body.putObject("permissions").put("metadata", "read");
-    Map.of("contents", "read", "pull_requests", "write", "statuses", "write")
-        .forEach(
-            (name, level) -> {
-              if (credential.allows(name)) {
-                permissions.put(name, level);
-              }
-            });
-    return SandboxResponse.json(200, body);
-  }
-
-  SandboxResponse createToken(SandboxRequest request) {
-    String token = "ghs_" + UUID.randomUUID().toString().replace("-", "");
-    Instant expiry = Instant.now().plus(1, ChronoUnit.HOURS).truncatedTo(ChronoUnit.SECONDS);
-    List<String> repositories =
-        request.json().path("repositories").valueStream().map(JsonNode::asText).toList();
-    tokens.put(token, new Token(expiry, repositories));
-    return SandboxResponse.json(
-        201, SandboxJson.object().put("token", token).put("expires_at", expiry.toString()));
-  }
-
-  private static boolean isSigned(String[] parts, PublicKey key) {
-    try {
-      Signature signature = Signature.getInstance("SHA256withRSA");
-      signature.initVerify(key);
-      signature.update((parts[0] + "." + parts[1]).getBytes(StandardCharsets.US_ASCII));
-      return signature.verify(Base64.getUrlDecoder().decode(parts[2]))
-          && decode(parts[0]).path("alg").asText().equals("RS256");
-    } catch (GeneralSecurityException | IllegalArgumentException _) {
-      return false;
-    }
-  }
-
-  private static JsonNode decode(String part) {
-    return SandboxJson.parse(
-        new String(Base64.getUrlDecoder().decode(part), StandardCharsets.UTF_8));
-  }
-
-  private static Optional<SandboxResponse> refuse(String message) {
-    return Optional.of(SimulatedGitHubErrors.of(401, message));
   }
 }

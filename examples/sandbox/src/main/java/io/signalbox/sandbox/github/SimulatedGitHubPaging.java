@@ -11,7 +11,7 @@ import java.util.List;
 final class SimulatedGitHubPaging {
   private SimulatedGitHubPaging() {}
 
-  private static ArrayNode currentPage(SandboxRequest request, List<? extends JsonNode> items) {
+  static ArrayNode currentPage(SandboxRequest request, List<? extends JsonNode> items) {
     int size = pageSize(request);
     ArrayNode list = SandboxJson.array();
     items.stream().skip((long) (pageNumber(request) - 1) * size).limit(size).forEach(list::add);

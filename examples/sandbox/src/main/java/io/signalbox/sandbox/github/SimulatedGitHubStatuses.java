@@ -9,6 +9,7 @@ import io.signalbox.sandbox.SandboxResponse;
 import io.signalbox.sandbox.SandboxRouter.Match;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -19,16 +20,16 @@ final class SimulatedGitHubStatuses {
 
   private final SandboxJournal journal;
   private final SimulatedPullRequests pulls;
-  private JsonNode creator = SimulatedGitHubComments.user();
+  private Optional<JsonNode> creator = Optional.empty();
 
   SimulatedGitHubStatuses(SandboxJournal journal, SimulatedPullRequests pulls) {
     this.journal = journal;
     this.pulls = pulls;
   }
 
-  /** Attributes the next statuses to {@code {"login"}}, or again to the sandbox's account. */
+  /** Attributes the next statuses to {@code {"login"}}, or again to their authors. */
   SandboxResponse configureCreator(JsonNode command) {
-    creator = command.has("login") ? command : SimulatedGitHubComments.user();
+    creator = Optional.of(command).filter(it -> it.has("login"));
     return SandboxResponse.empty(204);
   }
 
@@ -43,7 +44,7 @@ final class SimulatedGitHubStatuses {
         .filter(status -> status.path("url").asText().endsWith(path));
   }
 
-  SandboxResponse create(Match match) {
+  SandboxResponse create(Match match, JsonNode author) {
     JsonNode body = match.request().json();
     if (body.isMissingNode()) {
       return SimulatedGitHubErrors.of(400, "Problems parsing JSON");
@@ -73,7 +74,7 @@ final class SimulatedGitHubStatuses {
       return SimulatedGitHubErrors.of(
           422, "No commit found for SHA: " + match.pathParameter("sha"));
     }
-    ObjectNode status = newStatus(match, body);
+    ObjectNode status = newStatus(match, body).set("creator", creator.orElse(author));
     return SandboxResponse.json(201, status).withEffect(new SandboxEffect(KIND, status));
   }
 
@@ -87,7 +88,6 @@ final class SimulatedGitHubStatuses {
     status.set("target_url", body.path("target_url"));
     status.put("context", body.path("context").asText("default"));
     status.put("created_at", now).put("updated_at", now);
-    status.set("creator", creator);
     return status;
   }
 

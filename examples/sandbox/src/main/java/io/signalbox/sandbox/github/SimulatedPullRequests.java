@@ -11,7 +11,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -71,6 +73,20 @@ public final class SimulatedPullRequests {
         .filter(pull -> pull.repository().equalsIgnoreCase(repository))
         .filter(pull -> pull.payload().path("number").asText().equals(number))
         .findFirst();
+  }
+
+  List<JsonNode> listOpen(String repository) {
+    return pulls.stream()
+        .filter(pull -> pull.repository().equalsIgnoreCase(repository))
+        .map(PullRequest::body)
+        .filter(body -> body.path("state").asText().equals("open"))
+        .toList();
+  }
+
+  List<JsonNode> repositories() {
+    Map<String, JsonNode> byName = new TreeMap<>();
+    pulls.forEach(pull -> byName.putIfAbsent(pull.repository(), pull.payload().path("repository")));
+    return List.copyOf(byName.values());
   }
 
   boolean hasRepository(String repository) {

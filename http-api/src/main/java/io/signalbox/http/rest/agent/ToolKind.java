@@ -44,7 +44,9 @@ import java.util.stream.Stream;
 
 /** Tools. A response also tells whether a tool needs approval and which credentials it lacks. */
 public record ToolKind(
-    Map<String, String> missingCredentials, ToolHealth.Source health, SecretUseCheck secrets)
+    Function<String, Map<String, String>> missingCredentials,
+    ToolHealth.Source health,
+    SecretUseCheck secrets)
     implements ResourceKind<ToolDefinition> {
   private static final List<String> KINDS = List.of("http", "sql", "a2a");
   private static final List<String> RISKS = List.of("read", "write", "destructive");
@@ -82,9 +84,10 @@ public record ToolKind(
     List<String> names = tools.stream().map(CatalogResource::name).toList();
     JsonNode needs =
         join(context.modules().access().policies().findApprovalNeeds(context.tenant(), names));
+    Map<String, String> remedies = missingCredentials.apply(context.tenant());
     return tool -> {
       ObjectNode json = toJson(tool);
-      Optional.ofNullable(missingCredentials.get(tool.name()))
+      Optional.ofNullable(remedies.get(tool.name()))
           .ifPresent(it -> json.put("missingCredentials", it));
       needs.optional(tool.name()).ifPresent(it -> json.set("approvalNeed", it));
       return json;
