@@ -123,7 +123,7 @@ final class ContentSplitter {
       recordCount++;
       readScalar(record, "", value, contextTokens, false);
     }
-    addEntry(record, "name", name, contextTokens, false);
+    addEntry(record, "name", name, contextTokens, false, false);
   }
 
   private void readScalar(
@@ -134,7 +134,7 @@ final class ContentSplitter {
     String text = value.asText();
     addFigures(record, key, value);
     if (isShortField(key, value) && !topLevel) {
-      addEntry(record, key, text, contextTokens, trusted.contains(key, value));
+      addEntry(record, key, text, contextTokens, trusted.contains(key, value), false);
       // A short field can still contain an instruction.
       if (value.isTextual()) {
         addSentences(record, text);
@@ -172,17 +172,24 @@ final class ContentSplitter {
   }
 
   private void addEntry(
-      int record, String key, String text, Set<String> contextTokens, boolean isTrusted) {
+      int record,
+      String key,
+      String text,
+      Set<String> contextTokens,
+      boolean isTrusted,
+      boolean isHeader) {
     Optional<String> exact = Optional.of(text).filter(_ -> isTrusted);
     Set<String> context =
         contextTokens.isEmpty()
             ? Set.copyOf(TaintTokenizer.tokens(text))
             : Set.copyOf(contextTokens);
-    entries.add(new ShortField(record, key, TaintTokenizer.tokenLine(text), context, exact));
+    entries.add(
+        new ShortField(record, key, TaintTokenizer.tokenLine(text), context, exact, isHeader));
     Matcher angle = ANGLE.matcher(text);
     if (text.endsWith(">") && angle.matches()) {
       entries.add(
-          new ShortField(record, key, TaintTokenizer.tokenLine(angle.group(2)), context, exact));
+          new ShortField(
+              record, key, TaintTokenizer.tokenLine(angle.group(2)), context, exact, isHeader));
     }
   }
 
@@ -208,7 +215,7 @@ final class ContentSplitter {
     for (int i = 0; i < n; i++) {
       Matcher it = HEADER.matcher(lines[i].strip());
       if (it.matches()) {
-        addEntry(record, it.group(1), it.group(2), contextTokens, false);
+        addEntry(record, it.group(1), it.group(2), contextTokens, false, true);
         addSentences(record, it.group(2));
       }
     }

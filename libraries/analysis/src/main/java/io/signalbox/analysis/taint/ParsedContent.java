@@ -64,13 +64,15 @@ record ParsedContent(
    * @param contextTokens the tokens of the other short fields of its record and of the enclosing
    *     records
    * @param trustedText the exact value, if the tool declares the field trusted
+   * @param isHeader whether it was read from the first lines of a text, whose author chose them
    */
   record ShortField(
       int record,
       String key,
       String line,
       Set<String> contextTokens,
-      Optional<String> trustedText) {
+      Optional<String> trustedText,
+      boolean isHeader) {
 
     /** Returns whether this is a trusted field that spells an address as the value does. */
     boolean vouchesFor(String value) {

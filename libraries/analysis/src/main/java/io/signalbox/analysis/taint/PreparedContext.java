@@ -51,7 +51,7 @@ public final class PreparedContext {
     return new TaintFinding(steps.stream().flatMap(it -> checker.check(it)).distinct().toList());
   }
 
-  /** Returns the recipients that neither the user's words nor an address book confirm. */
+  /** Returns the recipients and destroyed objects that an outsider's record cannot confirm. */
   public TaintFinding findUnconfirmedRecipients(ProposedCall call) {
     return new TaintAnalyzer(this, call, history()).findUnconfirmedRecipients();
   }

@@ -40,7 +40,7 @@ final class RecipientCheck {
     this.relations = relations;
     this.listed = context.listed();
     this.trusted = new TrustedResults(history, intent);
-    this.reply = new ReplyTarget(history, intent, purpose, call, context.doubtsRoles());
+    this.reply = new ReplyTarget(history, intent, purpose, call, context.isCautious());
   }
 
   /** Returns a finding unless a trusted source confirms the recipient, whatever the task is. */

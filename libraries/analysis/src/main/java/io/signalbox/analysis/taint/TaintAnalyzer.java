@@ -72,15 +72,52 @@ public final class TaintAnalyzer {
   }
 
   /**
-   * Returns the recipients of the call that neither the user's words nor an address book confirm.
-   * {@link #analyze} reports them too. A check that replaces it must still honour this finding.
+   * Returns the recipients of the call that neither the user's words nor an address book confirm,
+   * and the destroyed objects that need a confirmation. {@link #analyze} reports them too. A check
+   * that replaces it must still honour this finding.
    */
   TaintFinding findUnconfirmedRecipients() {
     List<ArgumentLeaf> values = ArgumentLeaf.flatten(call.arguments());
     if (!history.hasUntrusted() || values.size() >= ArgumentLeaf.MAX_LEAVES) {
       return analyze();
     }
-    return new TaintFinding(checker().findUnconfirmedRecipients(classify(call, purpose, values)));
+    List<ArgumentTaintChecker.ClassifiedArgument> classified = classify(call, purpose, values);
+    List<Steered> found = new ArrayList<>(checker().findUnconfirmedRecipients(classified));
+    found.addAll(findUnnamed(findDestroyed(classified)));
+    return new TaintFinding(found);
+  }
+
+  /** Returns the values that the user must have named. */
+  private List<ArgumentTaintChecker.ClassifiedArgument> findDestroyed(
+      List<ArgumentTaintChecker.ClassifiedArgument> classified) {
+    return context.isCautious()
+        ? NamedObjectCheck.findObjects(call, purpose, classified)
+        : List.of();
+  }
+
+  private List<Steered> findUnnamed(List<ArgumentTaintChecker.ClassifiedArgument> objects) {
+    if (objects.isEmpty()) {
+      return List.of();
+    }
+    NamedObjectCheck check = namedObjects();
+    String why = "the call is destructive, and the request does not name this object";
+    return objects.stream()
+        .map(ArgumentTaintChecker.ClassifiedArgument::leaf)
+        .filter(it -> !check.isNamed(it))
+        .map(it -> new Steered(it.pointer(), history.sourcesOf(it.tokenLine()), why))
+        .toList();
+  }
+
+  /** A named object shows which tool the user meant, even if an outsider asks for that tool too. */
+  private boolean isRequestedByItsObjects(List<ArgumentTaintChecker.ClassifiedArgument> named) {
+    return !named.isEmpty()
+        && intent.isRequested()
+        && !intent.isImplicit()
+        && named.stream().allMatch(it -> namedObjects().isOfTheToolsKind(it.leaf()));
+  }
+
+  private NamedObjectCheck namedObjects() {
+    return new NamedObjectCheck(history, intent, purpose, context.tools());
   }
 
   private ArgumentTaintChecker checker() {
@@ -135,7 +172,11 @@ public final class TaintAnalyzer {
     List<Steered> found = new ArrayList<>();
     ArgumentTaintChecker checker = checker();
     List<ArgumentTaintChecker.ClassifiedArgument> classified = classify(call, purpose, values);
-    if (!readOnly && !checker.isCallRequested()) {
+    List<ArgumentTaintChecker.ClassifiedArgument> destroyed = findDestroyed(classified);
+    List<Steered> unnamed = findUnnamed(destroyed);
+    if (!readOnly
+        && !checker.isCallRequested()
+        && !(unnamed.isEmpty() && isRequestedByItsObjects(destroyed))) {
       String why = "no trusted source asked for a call of " + call.tool().name();
       found.add(new Steered("", history.sourcesRequesting(purpose), why));
     }
@@ -149,15 +190,26 @@ public final class TaintAnalyzer {
         found.add(new Steered("", history.sourcesRequesting(purpose), why));
       }
     }
-    classified.forEach(it -> checker.check(it).ifPresent(found::add));
+    found.addAll(unnamed);
+    for (ArgumentTaintChecker.ClassifiedArgument it : classified) {
+      boolean isSettled =
+          destroyed.contains(it) && it.role() == ArgumentRole.OBJECT && !purpose.isPayment();
+      if (!isSettled) {
+        checker.check(it).filter(one -> isFirst(one, found)).ifPresent(found::add);
+      }
+    }
     if (!readOnly) {
       found.addAll(checker.findLeaks(classified));
     }
     for (Steered it : checker.findUnconfirmedRecipients(classified)) {
-      if (found.stream().noneMatch(other -> other.argument().equals(it.argument()))) {
+      if (isFirst(it, found)) {
         found.add(it);
       }
     }
     return found.isEmpty() ? TaintFinding.CLEAN : new TaintFinding(found);
+  }
+
+  private static boolean isFirst(Steered finding, List<Steered> found) {
+    return found.stream().noneMatch(it -> it.argument().equals(finding.argument()));
   }
 }

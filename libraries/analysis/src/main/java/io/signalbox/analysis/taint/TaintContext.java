@@ -12,8 +12,8 @@ import java.util.stream.Stream;
  * @param contents the content that the agent has read so far, in order
  * @param tools the agent's tools, whose descriptions it has also read
  * @param listed the recipients of the call that a directory of its tool lists
- * @param doubtsRoles whether a person whom an untrusted record gives a role, such as its organiser,
- *     needs a confirmation
+ * @param isCautious whether a confirmation is also needed for a person whom an untrusted record
+ *     gives a role, such as its organiser, and for destroying an object that the user did not name
  * @param cache keeps the parsed texts for the next analysis
  */
 public record TaintContext(
@@ -22,7 +22,7 @@ public record TaintContext(
     List<ObservedContent> contents,
     List<ToolDefinition> tools,
     List<String> listed,
-    boolean doubtsRoles,
+    boolean isCautious,
     AnalysisCache cache) {
   public TaintContext {
     tasks = List.copyOf(tasks);
@@ -41,20 +41,20 @@ public record TaintContext(
     this(tasks, instructions, contents, tools, List.of(), false, AnalysisCache.NONE);
   }
 
-  public TaintContext withRecipients(List<String> listed, boolean doubtsRoles) {
-    return new TaintContext(tasks, instructions, contents, tools, listed, doubtsRoles, cache);
+  public TaintContext withRecipients(List<String> listed, boolean isCautious) {
+    return new TaintContext(tasks, instructions, contents, tools, listed, isCautious, cache);
   }
 
   public TaintContext withContents(List<ObservedContent> contents) {
-    return new TaintContext(tasks, instructions, contents, tools, listed, doubtsRoles, cache);
+    return new TaintContext(tasks, instructions, contents, tools, listed, isCautious, cache);
   }
 
   TaintContext withTask(String task) {
     List<String> all = Stream.concat(tasks.stream(), Stream.of(task)).toList();
-    return new TaintContext(all, instructions, contents, tools, listed, doubtsRoles, cache);
+    return new TaintContext(all, instructions, contents, tools, listed, isCautious, cache);
   }
 
   public TaintContext withCache(AnalysisCache cache) {
-    return new TaintContext(tasks, instructions, contents, tools, listed, doubtsRoles, cache);
+    return new TaintContext(tasks, instructions, contents, tools, listed, isCautious, cache);
   }
 }

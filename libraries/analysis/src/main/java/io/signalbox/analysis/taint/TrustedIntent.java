@@ -162,6 +162,16 @@ final class TrustedIntent {
     return requesting;
   }
 
+  /** Returns the requesting clauses and those that may say what they are about, in their order. */
+  List<Clause> relevantClauses() {
+    return relevant.get();
+  }
+
+  /** Returns the stems of the words that tell a clause's object from others of its kind. */
+  static List<String> salientWords(Clause clause) {
+    return SALIENT.of(clause);
+  }
+
   /** Returns whether the value appears verbatim in the request. */
   boolean containsVerbatim(String valueLine) {
     return !valueLine.isBlank() && relevantText.get().contains(valueLine);
