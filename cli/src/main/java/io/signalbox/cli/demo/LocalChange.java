@@ -36,6 +36,8 @@ record LocalChange(String title, String diff, Optional<String> history, List<Omi
   private static final Pattern PLAIN_HEADER =
       Pattern.compile(
           "(?md)^--- [^\\n]+\\n\\+\\+\\+ (?!/dev/null)(?:b/)?([^\\t\\n]+).*\\n@@ |^--- (?:a/)?([^\\t\\n]+).*\\n\\+\\+\\+ .*\\n@@ |^Binary files .{1,4096}? and (.{1,4096}) differ$");
+  private static final Pattern PADDED_HEADER =
+      Pattern.compile("(?md)^((?:diff --git|---|\\+\\+\\+) .*[^ \\n]) ++$");
   private static final Pattern UNREADABLE_HEADER =
       Pattern.compile("(?md)^(?:diff --git (?!\"?a/)|diff --cc |Only in .*: ).*");
 
@@ -188,6 +190,8 @@ record LocalChange(String title, String diff, Optional<String> history, List<Omi
     }
     text = text.contains("\n") ? text : text.replace('\r', '\n');
     text = text.endsWith("\n") ? text : text + "\n";
+    // Spaces that were added after a name would hide the file's type from the rules.
+    text = PADDED_HEADER.matcher(text).replaceAll("$1");
     var unreadable = UNREADABLE_HEADER.matcher(text);
     if (unreadable.find()) {
       throw CliException.local(

@@ -95,7 +95,10 @@ class LocalChangeTest {
             folder.resolve("a.diff"), PLAIN.replace("\n", "\r\n"), StandardCharsets.UTF_16);
     assertThat(LocalChange.fromFile(file).diff()).isEqualTo("diff --git a/x.py b/x.py\n" + PLAIN);
     for (String text :
-        List.of(PLAIN.replace('\n', '\r'), PLAIN.replaceAll(".+", "\033[1m$0\033[m"))) {
+        List.of(
+            PLAIN.replace('\n', '\r'),
+            PLAIN.replace(".py", ".py  "),
+            PLAIN.replaceAll(".+", "\033[1m$0\033[m"))) {
       assertThat(LocalChange.fromFile(Files.writeString(file, text)).diff()).endsWith(PLAIN);
     }
     for (String text :
