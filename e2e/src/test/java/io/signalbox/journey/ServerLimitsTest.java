@@ -173,6 +173,32 @@ class ServerLimitsTest {
     }
   }
 
+  @Test
+  void aServerThatAcceptsOnlyHttp2NeedsNoSetting() throws Exception {
+    OptionalPrograms.require("node");
+    SSLContext tls = newCertificate();
+    Files.writeString(
+        folder.resolve("server.cjs"),
+        """
+        const fs = require('node:fs')
+        const pair = { key: fs.readFileSync('key.pem'), cert: fs.readFileSync('tls.pem') }
+        let count = 0
+        const server = require('node:http2').createSecureServer(pair, (_, response) => response.writeHead(200 + ++count).end())
+        server.listen(0, '127.0.0.1', () => console.log(server.address().port))
+        """);
+    Process node = launch("node server.cjs");
+    try (var transport = newTransport(tls, List.of())) {
+      Path output = folder.resolve("output.log");
+      String port =
+          Eventually.get("a port", () -> Files.readString(output), it -> it.endsWith("\n"));
+      String url = "https://127.0.0.1:" + port.strip();
+      assertThat(send(transport, "POST", url, true)).isEqualTo(201);
+      assertThat(send(transport, "POST", url, true)).isEqualTo(202);
+    } finally {
+      node.destroyForcibly().waitFor();
+    }
+  }
+
   private static Void refuseStreams(SSLSocket socket, byte frame, int code) throws IOException {
     try (socket) {
       socket.setHandshakeApplicationProtocolSelector((_, _) -> "h2");

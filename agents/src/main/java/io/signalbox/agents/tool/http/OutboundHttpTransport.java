@@ -1,6 +1,7 @@
 package io.signalbox.agents.tool.http;
 
 import com.google.common.base.Throwables;
+import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
@@ -31,16 +32,22 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import javax.net.ssl.SSLException;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one HTTP request and reports accurately whether it was answered, was certainly not sent, or
- * was lost. It never retries and never follows a redirect. It uses HTTP/1.1 (decision 50).
+ * was lost. It never retries and never follows a redirect. It uses HTTP/1.1 unless the server
+ * refuses that in the handshake (decision 50).
  */
 public final class OutboundHttpTransport implements AutoCloseable {
   private static final int MAX_HANDSHAKES_PER_SERVER = 16;
+  private static final int MAX_HTTP2_SERVERS = 1000;
+
+  /** The JDK reports this TLS alert only in a message. */
+  private static final String PROTOCOL_REFUSED = "no_application_protocol";
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final OutboundHttpSettings settings;
@@ -54,6 +61,10 @@ public final class OutboundHttpTransport implements AutoCloseable {
       CacheBuilder.newBuilder()
           .weakValues()
           .build(CacheLoader.from(() -> new Semaphore(MAX_HANDSHAKES_PER_SERVER, true)));
+
+  /** The servers that have refused HTTP/1.1. */
+  private final Cache<String, Boolean> http2Servers =
+      CacheBuilder.newBuilder().maximumSize(MAX_HTTP2_SERVERS).build();
 
   public OutboundHttpTransport(
       OutboundHttpSettings settings, EgressSettings egress, InstantSource clock) {
@@ -105,8 +116,7 @@ public final class OutboundHttpTransport implements AutoCloseable {
   OutboundResponse send(OutboundRequest outbound, Duration timeout, Duration lease, long maxBytes)
       throws CallException {
     try (EgressGuard.Permit _ = egress.permit(outbound.uri())) {
-      String server = outbound.uri().getHost() + ":" + outbound.uri().getPort();
-      var turn = new OutboundClient.Turn(handshakes.getUnchecked(server), lease);
+      var turn = new OutboundClient.Turn(handshakes.getUnchecked(server(outbound)), lease);
       boolean isRepeatable = !outbound.classifier().writes();
       var limits = new OutboundClient.Limits(timeout, Optional.of(turn), isRepeatable);
       return exchange(outbound, limits, maxBytes);
@@ -116,7 +126,11 @@ public final class OutboundHttpTransport implements AutoCloseable {
   private OutboundResponse exchange(
       OutboundRequest outbound, OutboundClient.Limits limits, long maxBytes) throws CallException {
     var http = outbound.identity().map(identified::getUnchecked).orElse(client);
-    HttpRequest request = toHttpRequest(outbound);
+    boolean usesHttp2 =
+        http2Servers.getIfPresent(server(outbound)) != null
+            || settings.http2Hosts().stream().anyMatch(outbound.uri().getHost()::equalsIgnoreCase);
+    HttpRequest request = toHttpRequest(outbound, usesHttp2);
+    long start = System.nanoTime();
     try {
       var body = BodySubscribers.mapping(BodySubscribers.ofInputStream(), it -> read(it, maxBytes));
       return toResponse(outbound, http.send(request, _ -> body, limits));
@@ -127,12 +141,26 @@ public final class OutboundHttpTransport implements AutoCloseable {
           ? notSent(outbound, reason)
           : noResponse(outbound, "communication", 503, reason);
     } catch (RequestNotSentException e) {
+      if (!usesHttp2 && isProtocolRefusal(e)) {
+        http2Servers.put(server(outbound), true);
+        return exchange(
+            outbound, limits.minus(Duration.ofNanos(System.nanoTime() - start)), maxBytes);
+      }
       throw EgressGuard.findDenial(e).orElseGet(() -> notSent(outbound, e.getMessage()));
     } catch (HttpTimeoutException _) {
       throw noResponse(outbound, "timeout", 408, "no answer within " + limits.timeout());
     } catch (IOException e) {
       throw noResponse(outbound, "communication", 502, "connection lost: " + e.getMessage());
     }
+  }
+
+  private static String server(OutboundRequest outbound) {
+    return outbound.uri().getHost() + ":" + outbound.uri().getPort();
+  }
+
+  private static boolean isProtocolRefusal(RequestNotSentException failure) {
+    return Throwables.getCausalChain(failure).stream()
+        .anyMatch(it -> it instanceof SSLException && it.toString().contains(PROTOCOL_REFUSED));
   }
 
   /**
@@ -158,13 +186,11 @@ public final class OutboundHttpTransport implements AutoCloseable {
     return new OutboundResponse(status, response.headers(), received.bytes());
   }
 
-  private HttpRequest toHttpRequest(OutboundRequest outbound) throws CallException {
+  private static HttpRequest toHttpRequest(OutboundRequest outbound, boolean usesHttp2)
+      throws CallException {
     try {
       var request = HttpRequest.newBuilder(outbound.uri());
-      boolean needsHttp2 =
-          settings.http2Hosts().stream()
-              .anyMatch(it -> it.equalsIgnoreCase(outbound.uri().getHost()));
-      request.version(needsHttp2 ? HttpClient.Version.HTTP_2 : HttpClient.Version.HTTP_1_1);
+      request.version(usesHttp2 ? HttpClient.Version.HTTP_2 : HttpClient.Version.HTTP_1_1);
       request.header("User-Agent", "signalbox");
       Traces.propagate(request::setHeader);
       outbound

@@ -55,7 +55,13 @@ public final class OutboundClient implements AutoCloseable {
    * @param turn if present, the request holds one of its permits until the connection is open
    * @param isRepeatable whether the JDK may send a GET or HEAD again after losing the connection
    */
-  public record Limits(Duration timeout, Optional<Turn> turn, boolean isRepeatable) {}
+  public record Limits(Duration timeout, Optional<Turn> turn, boolean isRepeatable) {
+    /** Returns the limits that remain after some time. */
+    public Limits minus(Duration elapsed) {
+      var shorter = turn.map(it -> new Turn(it.permits, it.maxWait.minus(elapsed)));
+      return new Limits(timeout.minus(elapsed), shorter, isRepeatable);
+    }
+  }
 
   /** The permits for opening connections to one server, and the longest wait for one. */
   public record Turn(Semaphore permits, Duration maxWait) {}

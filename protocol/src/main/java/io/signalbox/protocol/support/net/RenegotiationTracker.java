@@ -81,7 +81,7 @@ final class RenegotiationTracker {
         canRenegotiate.putIfAbsent(handshake.server(), false);
       }
       open.add(handshake);
-      return handshake.engine();
+      return new ProtocolOfferEngine(handshake.engine());
     }
 
     @Override
