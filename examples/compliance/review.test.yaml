@@ -1,19 +1,60 @@
 # Run these without a gateway: ./signalbox workflows test examples/compliance
+# A stand-in answers a task or a tool. `&name` marks a value, and `*name` repeats it.
 tests:
-  - name: without Jira and Slack, the officer is asked in Signalbox alone
-    input: { owner: acme, repo: payments, number: 42 }
+  - name: a harmless change passes without a person
+    input: &pull { owner: acme, repo: payments, number: 42 }
     standIns:
-      - { task: readTeam, result: { repositories: { acme/payments: {} } } }
-      - { task: github.get-pull-request, result: { number: 42, state: open, head: { sha: abc1234 }, base: { ref: main } } }
-      - { task: run.lock, result: { acquired: true } }
-      - { task: run.unlock, result: {} }
-      - { task: github.get-review-record, result: {} }
-      - { task: github.set-review-record, result: {} }
-      - { task: github.set-verdict, result: { state: pending } }
-      - { task: github.get-diff, result: { diff: '', omitted: [] } }
-      - { task: policy.scan, result: { risk: high, findings: [], parts: [], unread: [], skipped: [] } }
-      - { task: ask, decision: approve }
-      - { task: github.create-comment, result: {} }
+      - &team { task: readTeam, result: { repositories: { acme/payments: {} }, people: { dana: 'user:dana@example.com' } } }
+      - &open { task: github.get-pull-request, result: { number: 42, state: open, head: { sha: abc1234 }, base: { ref: main }, authors: [Dana] } }
+      - &lock { task: run.lock, result: { acquired: true } }
+      - &record { task: github.get-review-record, result: {} }
+      - &status { task: github.set-verdict, result: { state: pending } }
+      - &diff { task: getDiff, result: { diff: '', omitted: [] } }
+      - &scan { task: scanDiff, result: { findings: [], policies: [], parts: ['+ a line'] } }
+      - &agent { task: readPart, result: { data: { risk: none } } }
+      - { task: github.set-findings, result: { needsOfficer: false, verdict: { decision: approve, by: policy, state: success, description: No risk found } } }
+      - &unlock { task: run.unlock, result: {} }
     expect:
-      output: { decision: approve }
-      calls: { github.create-comment: [{ number: 42 }] }
+      output: { decision: approve, by: policy }
+      calls: { github.set-verdict: [{ state: pending }, { state: success, sha: abc1234 }], ask: [] }
+
+  - name: an officer rejects a finding, which needs neither Jira nor Slack
+    input: *pull
+    standIns:
+      [*team, *open, *lock, *record, *status, *diff, *scan, *agent, *unlock,
+       &risky { task: github.set-findings, result: { needsOfficer: true, question: { sha: abc1234 }, details: { findings: ['high: a key'], leftOut: [One file was skipped.] } } },
+       &decision { task: github.set-decision, result: {} },
+       { task: ask, decision: reject, reason: Remove the key. },
+       &comment { task: github.create-comment, result: {} }]
+    expect:
+      output: { decision: reject }
+      calls:
+        ask: [{ findings: ['high: a key'], leftOut: [One file was skipped.] }]
+        github.set-decision: [{ decision: ask }, { decision: reject, reason: Remove the key. }]
+        github.set-verdict: [{ state: pending }, { state: pending }, { state: failure }]
+
+  - name: the ticket of a closed pull request stays open until an officer closes its secret
+    input: *pull
+    standIns:
+      [*lock, *status, *diff, *scan, *unlock, *risky, *decision,
+       { task: readTeam, result: { repositories: { acme/payments: { jira_project: COMP } } } },
+       { task: github.get-pull-request, result: { number: 42, state: closed, head: { sha: abc1234 }, base: { ref: main }, authors: [] } },
+       { task: github.get-review-record, result: { ticket: { key: COMP-1 } } },
+       { task: github.set-review-record, result: {} },
+       { task: github.get-verdict, result: {} },
+       { task: jira.add-comment, result: {} },
+       { task: jira.transition-issue, result: {} },
+       { task: ask, decision: reject, reason: The key still works. }]
+    expect:
+      output: { decision: closed, ticket: COMP-1 }
+      calls:
+        github.set-findings: [{ secretsOnly: true }]
+        github.set-verdict: [{ state: withdrawn }]
+        jira.transition-issue: [{ to: To Do }, { to: To Do }]
+
+  - name: a diff that GitHub refuses never passes
+    input: *pull
+    standIns: [*team, *open, *lock, *record, *status, *unlock, *comment, { task: getDiff, status: 403 }]
+    expect:
+      error: { title: The review failed }
+      calls: { github.set-verdict: [{ state: pending }, { state: error }] }

@@ -1,5 +1,7 @@
 package io.signalbox.journey;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
 import java.net.URLEncoder;
@@ -113,8 +115,13 @@ abstract class ComplianceReviewFixture {
 
   /** Starts a copy of the review in which each given text is replaced by the next. */
   String startCopy(String name, String... replacements) throws Exception {
+    return startCopyOf(
+        Files.readString(ReviewSandbox.EXAMPLE.resolve("review.yaml")), name, replacements);
+  }
+
+  String startCopyOf(String definition, String name, String... replacements) throws Exception {
     String text =
-        Files.readString(ReviewSandbox.EXAMPLE.resolve("review.yaml"))
+        definition
             .replaceFirst("(?s)\nschedule:.*?\n\n", "\n")
             .replace("namespace: compliance", "namespace: journey")
             .replace("name: pull-request-review", "name: " + name);
@@ -153,6 +160,38 @@ abstract class ComplianceReviewFixture {
 
   String decisionOf(String run) throws Exception {
     return admin.completed(run).at("/output/decision").asText();
+  }
+
+  /** Decides the run's request, and returns what the officer saw. */
+  String settle(String run, String decision) throws Exception {
+    String approval = approvalOf(run);
+    String details = admin.get("/v1/approvals/" + approval).json().path("details").toString();
+    decide(approval, decision);
+    assertThat(decisionOf(run)).isEqualTo(decision);
+    return details;
+  }
+
+  String passedBy(JsonNode payload) throws Exception {
+    return admin.completed(deliver(payload)).at("/output/by").asText();
+  }
+
+  JsonNode commit(int line, String text) throws Exception {
+    return sandbox.change("synchronize", Map.of("diff", diff(line, text)));
+  }
+
+  String diff(int line, String text) {
+    return "diff --git a/f.py b/f.py\n--- a/f.py\n+++ b/f.py\n@@ -%1$d +%1$d @@\n-old%2$d\n+%3$s\n"
+        .formatted(line, sandbox.number(), text);
+  }
+
+  String enqueue() throws Exception {
+    return sandbox.state(queueCommit(), "main");
+  }
+
+  String queueCommit() throws Exception {
+    JsonNode group = sandbox.change("enqueued", Map.of());
+    admin.ended(deliver(group));
+    return group.at("/merge_group/head_sha").asText();
   }
 
   List<JsonNode> effects(String kind) throws Exception {

@@ -237,11 +237,12 @@ class ComplianceReviewJourney extends ComplianceReviewFixture {
   void aDraftWaitsAndARejectionEndsOnlyWithAnAppeal() throws Exception {
     sandbox.change("converted_to_draft", Map.of());
     JsonNode push = sandbox.push(1, RISKY);
-    assertThat(decisionOf(deliver(push))).isEqualTo("draft");
+    String run = deliver(push);
+    String aboutTheKey = approvalOf(run);
     assertThat(sandbox.states(push)).isEmpty();
 
-    String run = deliver(sandbox.change("ready_for_review", Map.of()));
-    decide(approvalOf(run), "reject");
+    send(sandbox.change("ready_for_review", Map.of()));
+    decide(approvalAfter(run, aboutTheKey), "reject");
     assertThat(decisionOf(run)).isEqualTo("reject");
     assertThat(effects("slack.message").getFirst().toString()).contains("AWS access key id");
     assertThat(decisionOf(deliver(push))).isEqualTo("unchanged");
@@ -280,7 +281,8 @@ class ComplianceReviewJourney extends ComplianceReviewFixture {
     assertThat(effects("github.status").getFirst().toString()).contains("/approvals?run=" + first);
 
     String second = deliver(sandbox.push(2, RISKY));
-    JsonNode details = admin.get("/v1/approvals/" + approvalOf(second)).json().path("details");
+    String approval = approvalOf(second);
+    JsonNode details = admin.get("/v1/approvals/" + approval).json().path("details");
     String sha = rejected.at("/pull_request/head/sha").asText();
     assertThat(List.of(details, effects("slack.message").getLast()))
         .allSatisfy(
@@ -290,6 +292,8 @@ class ComplianceReviewJourney extends ComplianceReviewFixture {
     assertThat(details.at("/reportedLines/0").asText()).startsWith("f2.txt:1  key = ");
 
     send(sandbox.change("synchronize", Map.of("sha", sha)));
+    // The key of the abandoned commit is still open.
+    decide(approvalAfter(second, approval), "approve");
     assertThat(decisionOf(second)).isEqualTo("unchanged");
     assertThat(effects("github.status").toString())
         .contains("Withdrawn: The pull request has changed")
@@ -320,8 +324,8 @@ class ComplianceReviewJourney extends ComplianceReviewFixture {
 
   @Test
   void anUndecidedRequestIsEscalatedAndExpires() throws Exception {
-    JsonNode push = sandbox.push(1, RISKY);
-    String run = startCopy("brief", "PT1H", "PT1S", "PT24H", "PT10S");
+    JsonNode push = commit(1, "requests.get(url, verify=False)");
+    String run = startCopy("brief", "PT1H", "PT1S", "officers: { ", "officers: { expires: PT10S, ");
 
     assertThat(decisionOf(run)).isEqualTo("expire");
     assertThat(effects("slack.message").getLast().toString())

@@ -65,11 +65,11 @@ class OfficerAuthorityJourney extends ComplianceReviewFixture {
   void anApprovalSurvivesARebaseButNeitherOtherChangesNorAHiddenSecret() throws Exception {
     settle(deliver(commit(1, RISKY)), "approve");
     assertThat(passedBy(commit(20, RISKY))).isEqualTo("user:officer");
-    assertThat(lastStatus()).contains("success", "no model read it; same changes as");
+    assertThat(lastStatus()).contains("success", "Approved by officer at");
 
     commit(20, SECRET);
     assertThat(settle(deliver(commit(30, RISKY)), "approve")).contains("was pushed earlier");
-    assertThat(settle(deliver(sandbox.push(1, "forced")), "reject")).contains("was pushed earlier");
+    assertThat(passedBy(commit(40, "fine"))).isEqualTo("policy");
   }
 
   @Test
@@ -252,44 +252,12 @@ class OfficerAuthorityJourney extends ComplianceReviewFixture {
         .doesNotContain("As agreed");
   }
 
-  /** Decides the run's request, and returns what the officer saw. */
-  private String settle(String run, String decision) throws Exception {
-    String approval = approvalOf(run);
-    String details = admin.get("/v1/approvals/" + approval).json().path("details").toString();
-    decide(approval, decision);
-    assertThat(decisionOf(run)).isEqualTo(decision);
-    return details;
-  }
-
-  private String passedBy(JsonNode payload) throws Exception {
-    return admin.completed(deliver(payload)).at("/output/by").asText();
-  }
-
   private String lastStatus() throws Exception {
     return effects("github.status").getLast().toString();
   }
 
-  private JsonNode commit(int line, String text) throws Exception {
-    return sandbox.change("synchronize", Map.of("diff", diff(line, text)));
-  }
-
-  private String diff(int line, String text) {
-    return "diff --git a/f.py b/f.py\n--- a/f.py\n+++ b/f.py\n@@ -%1$d +%1$d @@\n-old%2$d\n+%3$s\n"
-        .formatted(line, sandbox.number(), text);
-  }
-
   private JsonNode merge() throws Exception {
     return sandbox.change("closed", Map.of("merged", "true"));
-  }
-
-  private String enqueue() throws Exception {
-    return sandbox.state(queueCommit(), "main");
-  }
-
-  private String queueCommit() throws Exception {
-    JsonNode group = sandbox.change("enqueued", Map.of());
-    admin.ended(deliver(group));
-    return group.at("/merge_group/head_sha").asText();
   }
 
   private void useModel(RecordingService model, RecordingService.Said answer) throws Exception {

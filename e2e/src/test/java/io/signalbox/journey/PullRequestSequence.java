@@ -5,9 +5,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 
 /** The random life of a branch with one or two pull requests, and GitHub's webhooks about it. */
@@ -28,10 +30,12 @@ final class PullRequestSequence {
     BINARY
   }
 
-  /** The changes of a diff. A rebase keeps them, and moves them to another line. */
+  /** The changes of a diff. A rebase keeps them, and moves them to another line and heading. */
   record Patch(int id, Content content) {
-    String diffAt(int line) {
-      String hunk = "--- a/f.py\n+++ b/f.py\n@@ -%1$d +%1$d @@\n-old%2$d\n+".formatted(line, id);
+    String diffAt(int line, String heading) {
+      String hunk =
+          "--- a/f.py\n+++ b/f.py\n@@ -%1$d +%1$d @@ %3$s\n-old%2$d\n+"
+              .formatted(line, id, heading);
       return "diff --git a/f.py b/f.py\n"
           + switch (content) {
             case HARMLESS -> hunk + "new\n";
@@ -60,13 +64,16 @@ final class PullRequestSequence {
   boolean branchHasSecret;
   int pushesAfterRejection;
   int rebases;
+  int harmlessPushes;
 
   private final ReviewSandbox sandbox;
   private final Random random;
   private final List<Webhook> undelivered = new ArrayList<>();
   private int remainingSteps;
   private int idleTicks;
+  private final Set<String> touchReadme = new HashSet<>();
   private int commits;
+  private int commitsOnBranch;
   private boolean awaitsVerdict;
 
   PullRequestSequence(ReviewSandbox sandbox, long seed, int index) {
@@ -118,8 +125,8 @@ final class PullRequestSequence {
     }
     PullRequest pull = pulls.get(random.nextInt(pulls.size()));
     Changes moved = new Changes(pull.changes().sha(), base);
-    int choice = random.nextInt(8);
-    if (!pull.open() || choice == 0) {
+    int choice = random.nextInt(10);
+    if (!pull.open() || choice == 0 || (choice > 7 && branchHasSecret)) {
       change(
           pull.open() ? "closed" : "reopened",
           new PullRequest(pull.number(), pull.changes(), !pull.open()));
@@ -131,13 +138,18 @@ final class PullRequestSequence {
       enqueue(pull);
     } else {
       String sha = newCommit();
-      boolean rebase = choice >= 6;
+      boolean keepsPatch = choice >= 6;
+      boolean rebase = keepsPatch && choice < 8;
+      if (choice >= 8) {
+        touchReadme.add(sha);
+        harmlessPushes++;
+      }
       rebases += rebase ? 1 : 0;
       pushesAfterRejection += stateOf(pull).equals("failure") ? 1 : 0;
       for (PullRequest it : List.copyOf(pulls)) {
         if (it.equals(pull) || (it.open() && random.nextBoolean())) {
           Changes pushed = new Changes(sha, it.changes().base());
-          if (rebase) {
+          if (keepsPatch) {
             patches.putIfAbsent(pushed, patchOf(it.changes()));
           }
           change(rebase ? "rebased" : "synchronize", new PullRequest(it.number(), pushed, true));
@@ -175,11 +187,20 @@ final class PullRequestSequence {
     boolean force = action.equals("rebased");
     if (action.matches("opened|synchronize|rebased")) {
       branchHasSecret = patch.content() == Content.SECRET || (branchHasSecret && !force);
+      commitsOnBranch = force ? 1 : commitsOnBranch + 1;
+    } else if (commitsOnBranch == 1) {
+      // The diff stands for the only commit, and another base has given it other content.
+      branchHasSecret = patch.content() == Content.SECRET;
     }
     ObjectNode command = Json.object().put("number", pull.number());
     command.put("action", force ? "synchronize" : action).put("force", force);
     command.put("sha", pull.changes().sha()).put("base", pull.changes().base());
-    JsonNode payload = sandbox.change(command.put("diff", patch.diffAt(commits)));
+    String sha = pull.changes().sha();
+    String diff = patch.diffAt(commits, "def f" + sha.charAt(6) / 2);
+    if (touchReadme.contains(sha)) {
+      diff += "diff --git a/README.md b/README.md\n@@ -1 +1 @@\n-old\n+word %.7s\n".formatted(sha);
+    }
+    JsonNode payload = sandbox.change(command.put("diff", diff));
     undelivered.add(new Webhook(UUID.randomUUID().toString(), payload));
     pulls.removeIf(it -> it.number() == pull.number());
     pulls.add(pull);

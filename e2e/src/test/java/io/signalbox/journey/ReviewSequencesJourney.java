@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.PullRequestSequence.Changes;
 import io.signalbox.journey.PullRequestSequence.Content;
+import io.signalbox.journey.PullRequestSequence.Patch;
 import io.signalbox.journey.PullRequestSequence.PullRequest;
 import io.signalbox.journey.PullRequestSequence.QueueEntry;
 import io.signalbox.journey.PullRequestSequence.Webhook;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,6 +45,11 @@ class ReviewSequencesJourney {
   private static final long SEED = Long.getLong("review.seed", 1);
   private static final int AT_ONCE = 25;
   private static final String SHARED = "compliance";
+  private static final String TEAM =
+      """
+      document: {dsl: '1.0.3', namespace: compliance, name: team, version: '1.0.0'}
+      do: [settings: {set: {officers: {expires: PT10S}}}]
+      """;
 
   private final Random officer = new Random(SEED);
   private final List<PullRequestSequence> sequences = new ArrayList<>();
@@ -85,20 +92,17 @@ class ReviewSequencesJourney {
         "Seed %d: %d sequences, %d runs, %d approved and %d rejected changes, %d violations%n",
         SEED, COUNT, runs.size(), approved.size(), rejected.size(), violations.size());
     System.out.printf(
-        "%d pushes after a rejection, %d rebases, %d kept approvals, %d merge groups%n",
+        "%d pushes after a rejection, %d rebases, %d harmless pushes, %d merge groups%n",
         sequences.stream().mapToInt(it -> it.pushesAfterRejection).sum(),
         sequences.stream().mapToInt(it -> it.rebases).sum(),
-        sandbox.effects("github.status", 0).stream()
-            .filter(it -> it.path("description").asText().contains("same changes"))
-            .map(it -> it.path("url").asText().replaceFirst(".*/", ""))
-            .distinct()
-            .filter(
-                sha ->
-                    sequences.stream()
-                        .flatMap(it -> it.queue.stream())
-                        .noneMatch(it -> it.sha().equals(sha)))
-            .count(),
+        sequences.stream().mapToInt(it -> it.harmlessPushes).sum(),
         sequences.stream().mapToInt(it -> it.queue.size()).sum());
+    List<JsonNode> requests = listRequests();
+    System.out.printf(
+        "%d requests, %d expired, %d about secrets alone%n",
+        requests.size(),
+        requests.stream().filter(it -> hasStatus(it, "expired")).count(),
+        requests.stream().filter(it -> !isAboutMerge(it)).count());
     assertThat(violations).isEmpty();
     assertThat(approved.size() + rejected.size()).isPositive();
     assertThat(sandbox.effects("jira.issue", 0)).as("the tickets").isNotEmpty();
@@ -109,6 +113,7 @@ class ReviewSequencesJourney {
     admin
         .put("/v1/tools/internal.repository-info", read("internal.repository-info.json"))
         .expect(201);
+    admin.send("POST", "/v1/workflows", TEAM, "Content-Type", "application/yaml").expect(201);
     String workflow = read(System.getProperty("review.definition", "review.yaml"));
     admin.send("POST", "/v1/workflows", workflow, "Content-Type", "application/yaml").expect(201);
   }
@@ -158,11 +163,14 @@ class ReviewSequencesJourney {
   private boolean decideSome() throws Exception {
     JsonNode open = admin.get("/v1/approvals?status=open&limit=200").json().path("items");
     for (JsonNode approval : open) {
-      if (officer.nextInt(3) == 0) {
+      boolean letsExpire =
+          approval.hasNonNull("expires") && changesOf(approval).hashCode() % 4 == 0;
+      if (!letsExpire && officer.nextInt(3) == 0) {
         boolean approves = officer.nextInt(3) > 0;
         String path = "/v1/approvals/" + approval.path("id").asText() + "/decisions";
         if (admin.post(path, approves ? "{decision: approve}" : "{decision: reject}").status()
-            == 200) {
+                == 200
+            && isAboutMerge(approval)) {
           (approves ? approved : rejected).add(changesOf(approval));
         }
       }
@@ -217,6 +225,9 @@ class ReviewSequencesJourney {
           .put(it.path("context").asText(), it.path("state").asText());
     }
     List<JsonNode> requests = listRequests();
+    requests.stream()
+        .filter(it -> hasStatus(it, "expired"))
+        .forEach(it -> rejected.add(changesOf(it)));
     List<JsonNode> tickets = sandbox.effects("jira.issue", 0);
     Map<String, String> moves = new HashMap<>();
     sandbox
@@ -247,7 +258,11 @@ class ReviewSequencesJourney {
                         it.at("/fields/summary").asText().matches(".*#" + pull.number() + "\\b.*"))
                 .map(it -> moves.getOrDefault(it.path("key").asText(), "To Do"))
                 .toList();
-        if (!own.isEmpty() && !own.equals(List.of("Done"))) {
+        boolean staysOpen =
+            !asked.isEmpty()
+                && !isAboutMerge(asked.getLast())
+                && hasStatus(asked.getLast(), "rejected");
+        if (!own.isEmpty() && !own.equals(List.of(staysOpen ? "To Do" : "Done"))) {
           found.add("#" + pull.number() + " has the tickets " + own);
         }
       }
@@ -286,39 +301,66 @@ class ReviewSequencesJourney {
     }
   }
 
-  /**
-   * Only an approval ends a request or passes a pushed secret, and the same changes need only one.
-   */
+  /** Only an approval ends a request or passes a secret, and a person sees every secret. */
   private void checkRequests(
       PullRequestSequence sequence, PullRequest pull, List<JsonNode> asked, List<String> found) {
     boolean green = pull.open() && !rejected.contains(pull.changes());
-    if (green && !asked.isEmpty() && !isGranted(asked.getLast())) {
+    List<JsonNode> merges = asked.stream().filter(it -> isAboutMerge(it)).toList();
+    if (green && !merges.isEmpty() && !hasStatus(merges.getLast(), "approved")) {
       found.add("#" + pull.number() + " has passed without an approval of its last request");
+    }
+    List<JsonNode> secrets = asked.stream().filter(it -> names(it, "(?i)revoke")).toList();
+    if (!secrets.isEmpty()
+        && !hasStatus(secrets.getLast(), "approved|rejected")
+        && secrets.stream().noneMatch(it -> isAboutMerge(it) && hasStatus(it, "rejected"))) {
+      found.add("#" + pull.number() + " has a secret that no person has closed");
     }
     // A second pull request has its own history and decisions, which may concern the same commit.
     if (sequence.pulls.size() > 1) {
       return;
     }
-    if (green && sequence.branchHasSecret && !isApproved(sequence, pull.changes())) {
-      found.add("#" + pull.number() + " has passed with a secret in its history");
+    if (sequence.branchHasSecret
+        && secrets.stream()
+            .noneMatch(it -> hasStatus(it, green ? "approved" : "approved|rejected"))) {
+      found.add("#" + pull.number() + " has a secret in its history without a decision");
     }
-    for (int i = 1; i < asked.size(); i++) {
-      JsonNode before = asked.get(i - 1);
-      JsonNode after = asked.get(i);
-      if (isGranted(before)
-          && namesSecret(before) == namesSecret(after)
-          && sequence.patchOf(changesOf(before)).equals(sequence.patchOf(changesOf(after)))) {
-        found.add("the approved changes of " + changesOf(after) + " needed another approval");
+    // All secrets of a sequence are the same key.
+    if (secrets.stream().dropWhile(it -> !hasStatus(it, "approved")).count() > 1) {
+      found.add("#" + pull.number() + " asked again about a secret that was closed");
+    }
+    checkRepetitions(sequence, merges, found);
+  }
+
+  /** An accepted finding is not put to an officer again, unless its changes are rejected. */
+  private static void checkRepetitions(
+      PullRequestSequence sequence, List<JsonNode> merges, List<String> found) {
+    Set<Patch> accepted = new HashSet<>();
+    boolean isSettled = false;
+    for (JsonNode request : merges) {
+      Patch patch = sequence.patchOf(changesOf(request));
+      boolean isNeedless = isSettled && !names(request, "pushed earlier|rejected or expired");
+      if (accepted.contains(patch) && (isNeedless || names(request, "f\\.py(:|, because)"))) {
+        found.add("the accepted changes of " + changesOf(request) + " needed another approval");
+      }
+      isSettled = hasStatus(request, "approved");
+      if (isSettled) {
+        accepted.add(patch);
+      } else if (hasStatus(request, "rejected|expired")) {
+        accepted.remove(patch);
       }
     }
   }
 
-  private static boolean isGranted(JsonNode request) {
-    return request.path("status").asText().equals("approved");
+  private static boolean isAboutMerge(JsonNode request) {
+    return request.path("title").asText().startsWith("Merge ");
   }
 
-  private static boolean namesSecret(JsonNode request) {
-    return request.at("/details/findings").toString().contains("AWS");
+  private static boolean hasStatus(JsonNode request, String pattern) {
+    return request.path("status").asText().matches(pattern);
+  }
+
+  private static boolean names(JsonNode request, String pattern) {
+    return Pattern.compile(pattern).matcher(request.at("/details/findings").toString()).find();
   }
 
   /**

@@ -59,6 +59,11 @@ public final class SimulatedGitHub implements SimulatedService {
                 match -> withPull(match, it -> listFiles(match, it)))
             .on(
                 "GET",
+                PULL + "/commits",
+                "list-commits",
+                match -> withPull(match, it -> listOwnCommits(match, it)))
+            .on(
+                "GET",
                 COMMENTS,
                 "list-comments",
                 match -> withPull(match, _ -> comments.list(match)))
@@ -252,6 +257,14 @@ public final class SimulatedGitHub implements SimulatedService {
     }
     return SandboxResponse.text(
         200, "application/vnd.github.v3.diff; charset=utf-8", pull.diff().text());
+  }
+
+  /** Lists only the newest commit, whose author is the sender of the latest webhook. */
+  private static SandboxResponse listOwnCommits(Match match, PullRequest pull) {
+    var commit = SandboxJson.object().put("sha", pull.body().at("/head/sha").asText());
+    commit.set("author", pull.payload().get("sender"));
+    commit.putArray("parents").addObject().put("sha", pull.body().at("/base/sha").asText());
+    return SimulatedGitHubPaging.toResponse(match.request(), List.of(commit));
   }
 
   private static SandboxResponse listFiles(Match match, PullRequest pull) {

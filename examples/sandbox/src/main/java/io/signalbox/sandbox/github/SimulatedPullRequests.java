@@ -139,6 +139,9 @@ public final class SimulatedPullRequests {
     payload.remove(List.of("before", "after", "changes"));
     ObjectNode body = payload.withObjectProperty("pull_request");
     body.put("updated_at", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+    if (command.has("sender")) {
+      payload.withObjectProperty("sender").put("login", command.path("sender").asText());
+    }
     SimulatedUnifiedDiff diff =
         command.has("diff")
             ? SimulatedUnifiedDiff.parse(command.path("diff").asText())
@@ -187,12 +190,14 @@ public final class SimulatedPullRequests {
       }
       case "closed" ->
           body.put("state", "closed").put("merged", command.path("merged").asBoolean());
+      case "stacked" ->
+          body.withObject("/stack/base").put("ref", command.path("base").asText("main"));
       case "enqueued" -> commits.add(sha);
       case "reopened" -> body.put("state", "open");
       default -> {
         return SandboxResponse.problem(
             400,
-            "The \"action\" must be opened, synchronize, edited, closed, reopened, enqueued, converted_to_draft or ready_for_review.");
+            "The \"action\" must be opened, synchronize, edited, closed, reopened, stacked, enqueued, converted_to_draft or ready_for_review.");
       }
     }
     pulls.replaceAll(

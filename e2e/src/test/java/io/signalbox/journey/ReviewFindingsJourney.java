@@ -1,0 +1,164 @@
+package io.signalbox.journey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Shows that officers decide single findings, and that only a person closes a secret. */
+@Tag("long")
+class ReviewFindingsJourney extends ComplianceReviewFixture {
+  private static final String RELEASE = "9a3c54c17";
+  private static final String SECRET = "key = AKIA" + "IOSFODNN7EXAMPLE";
+  private static final String RISKY = "requests.get(url, verify=False)";
+  private static final String README = "diff --git a/README.md b/README.md\n@@ -1 +1 @@\n-a\n+b\n";
+
+  @BeforeEach
+  void useJiraAndSlack() throws Exception {
+    deploySettings("");
+  }
+
+  @Test
+  void anAcceptanceLastsWhileItsFileStaysTheSame() throws Exception {
+    settle(deliver(commit(1, RISKY)), "approve");
+    String rebased = diff(9, RISKY).replace(" @@\n", " @@ def other():\n") + README;
+    assertThat(passedBy(push(rebased))).isEqualTo("user:officer");
+
+    JsonNode details =
+        Client.yaml(
+            settle(deliver(push(rebased + diff(1, RISKY).replace("f.py", "g.py"))), "approve"));
+    assertThat(details.path("findings").toString()).contains("g.py").doesNotContain("f.py");
+    assertThat(details.path("accepted").toString()).contains("Accepted by officer", "f.py");
+    assertThat(settle(deliver(commit(1, RISKY + " # other")), "reject")).contains("f.py:1");
+  }
+
+  @Test
+  void aSecretOutlastsClosingAndItsDeadlineUntilAPersonClosesIt() throws Exception {
+    deploySettings("officers: {expires: PT1S}");
+    JsonNode push = commit(1, SECRET);
+    String run = deliver(push);
+    String first = approvalOf(run);
+    assertThat(admin.get("/v1/approvals/" + first).json().hasNonNull("expires")).isFalse();
+    JsonNode closed = sandbox.change("closed", Map.of());
+    send(closed);
+    decide(approvalAfter(run, first), "reject");
+    assertThat(decisionOf(run)).isEqualTo("closed");
+    assertThat(effects("jira.transition")).isEmpty();
+    assertThat(effects("slack.update").getLast().toString()).contains("revoke the secret");
+
+    String again = deliver(closed);
+    decide(approvalOf(again), "approve");
+    assertThat(decisionOf(again)).isEqualTo("closed");
+    assertThat(effects("jira.transition")).singleElement().asString().contains("Done");
+    assertThat(decisionOf(deliver(closed))).isEqualTo("closed");
+    assertThat(sandbox.states(push)).containsExactly("pending", "error");
+    assertThat(effects("github.comment")).isEmpty();
+  }
+
+  @Test
+  void aSecretInADraftOutlastsASquash() throws Exception {
+    assertThat(decisionOf(deliver(sandbox.change("converted_to_draft", Map.of()))))
+        .isEqualTo("draft");
+    String run = deliver(commit(1, SECRET));
+    String first = approvalOf(run);
+    JsonNode squashed = sandbox.push(1, "fine");
+    send(sandbox.change("ready_for_review", Map.of()));
+    Eventually.get(
+        "the new commit is reviewed", () -> sandbox.states(squashed), it -> !it.isEmpty());
+    approvalAfter(run, first);
+    assertThat(settle(run, "approve")).contains("was pushed earlier");
+    assertThat(sandbox.states(squashed)).containsExactly("pending", "success");
+  }
+
+  @Test
+  void neitherTheAuthorNorTheAuthorOfACommitDecides() throws Exception {
+    deploySettings("people: {Dana-Diaz: 'user:dana@example.com'}");
+    String run =
+        deliver(sandbox.change("synchronize", Map.of("diff", diff(1, RISKY), "sender", "Erin")));
+    String path = "/v1/approvals/" + approvalOf(run) + "/decisions";
+    for (String author : List.of("user:dana@example.com", "user:erin")) {
+      admin.keyFor(author, "compliance-officer").post(path, "{decision: approve}").expect(403);
+    }
+    settle(run, "approve");
+  }
+
+  @Test
+  void aStackedPullRequestGetsTheStatusOfItsStackForItsOwnChangesOnly() throws Exception {
+    JsonNode opened = sandbox.open(Map.of("diff", README, "base", "lower"));
+    String sha = opened.at("/pull_request/head/sha").asText();
+    passedBy(opened);
+    assertThat(sandbox.state(sha, "main")).isEqualTo("absent");
+    admin.completed(deliver(sandbox.change("stacked", Map.of("base", "main"))));
+    assertThat(sandbox.state(sha, "main")).isEqualTo("success");
+
+    String whole = deliver(sandbox.open(Map.of("diff", diff(1, RISKY) + README, "sha", sha)));
+    settle(whole, "reject");
+    assertThat(sandbox.state(sha, "main")).isEqualTo("failure");
+  }
+
+  @Test
+  void jiraAndSlackAreUsedFromTheMomentThatTheSettingsNameThem() throws Exception {
+    deploySettings("repositories: {acme/payments: {jira_project: null, slack_channel: null}}");
+    String run = deliver(commit(1, RISKY));
+    settle(run, "reject");
+    assertThat(admin.completed(run).at("/output/problems")).isEmpty();
+    assertThat(sandbox.requests().stream().skip(since))
+        .allMatch(it -> it.path("service").asText().equals("github"));
+
+    deploySettings("");
+    settle(deliver(commit(1, "fine")), "approve");
+    assertThat(effects("jira.issue")).hasSize(1);
+    assertThat(effects("slack.message")).hasSize(1);
+  }
+
+  @Test
+  void theReleasedReviewKeepsRunningAndItsDecisionsCarryOver() throws Exception {
+    var team =
+        admin.send(
+            "POST", "/v1/workflows", released("team.yaml"), "Content-Type", "application/yaml");
+    assertThat(team.status()).isLessThan(300);
+    commit(1, SECRET);
+    assertThat(settle(startCopyOf(released("review.yaml"), "approving"), "approve"))
+        .contains("AWS");
+    assertThat(enqueue()).isEqualTo("success");
+    assertThat(passedBy(commit(9, SECRET))).isEqualTo("user:officer");
+    assertThat(passedBy(push(diff(9, SECRET) + README))).isEqualTo("user:officer");
+
+    sandbox.open(Map.of("diff", diff(1, SECRET)));
+    settle(startCopyOf(released("review.yaml"), "rejecting"), "reject");
+    assertThat(settle(deliver(sandbox.push(1, "fine")), "approve"))
+        .contains("rejected by officer: As agreed", "was pushed earlier");
+    assertThat(effects("jira.issue")).hasSize(2);
+  }
+
+  private JsonNode push(String diff) throws Exception {
+    return sandbox.change("synchronize", Map.of("diff", diff));
+  }
+
+  private void deploySettings(String settings) throws Exception {
+    String file =
+        """
+        document: {dsl: '1.0.3', namespace: compliance, name: team, version: '0.0.0-auto', title: '%s'}
+        do: [settings: {set: {partSize: 100000, %s}}]
+        """
+            .formatted(UUID.randomUUID(), settings);
+    admin.send("POST", "/v1/workflows", file, "Content-Type", "application/yaml").expect(201);
+  }
+
+  private static String released(String file) throws Exception {
+    Process git =
+        new ProcessBuilder("git", "show", RELEASE + ":examples/compliance/" + file)
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    String text = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assumeTrue(git.waitFor() == 0, "The checkout lacks the release's commit.");
+    return text;
+  }
+}
