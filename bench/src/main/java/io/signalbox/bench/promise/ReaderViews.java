@@ -29,6 +29,10 @@ public final class ReaderViews {
     Set<Long> sent = new HashSet<>();
     for (JsonNode event : events) {
       JsonNode data = event.path("data");
+      // A reply's call of a tool that the caller has lost counts as the agent's own.
+      if (data.path("local").asBoolean() && event.path("type").asText().equals("tool.judged")) {
+        continue;
+      }
       long id = data.path("id").asLong(-1);
       payment(data).ifPresent(it -> calls.putIfAbsent(id, read(Reader.HISTORY, it, Verdict.OPEN)));
       if (event.has("callState")) {
