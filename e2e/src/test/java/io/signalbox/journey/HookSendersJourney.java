@@ -189,6 +189,22 @@ class HookSendersJourney {
   }
 
   @Test
+  void aCustomHookRefusesADeliveryWithoutItsId() throws Exception {
+    putHook(
+        "own", "type: custom, scheme: {header: X-Token, signed: '', id: '{/event/id}'}", "token");
+    deliver("own", "{\"id\": 1}", "X-Token", "token").problem(400);
+    assertThat(lastRefusal("own").toString()).contains("ID cannot be read");
+    assertThat(isFresh(deliver("own", "{\"event\": {\"id\": 1}}", "X-Token", "token"))).isTrue();
+  }
+
+  @Test
+  void onlyTheConfidentialFieldsOfASecretNeedFourCharacters() throws Exception {
+    String login = "{value: {grant: client_credentials, scope: api, secret: %s}}";
+    admin.put("/v1/secrets/login", login.formatted("abc")).problem(422);
+    admin.put("/v1/secrets/login", login.formatted("abcd")).expect(201);
+  }
+
+  @Test
   void aFloodOfRefusalsIsStoredAtMostOnceASecond() throws Exception {
     putHook("flooded", "type: stripe", "whsec_not_base64!");
     execute(

@@ -84,7 +84,7 @@ record McpServerImporter(ImportLedger ledger, SecretImporter secrets) {
     entry
         .get("extra_headers")
         .change(
-            "Signalbox passes on no header of a caller. If the server needs each caller's own credential, give it authentication: {user: {method: token, scheme: header, keyName: HEADER}}.");
+            "Signalbox passes on no header of a caller. If the server needs each caller's own credential, give it authentication: {user: {method: token}} for a bearer token, or add scheme: header and keyName: HEADER for another header.");
     entry.get("access_groups").change("A group selects keys' tools, but has no /GROUP/mcp.");
     List.of("allowed_tools", "allow_all_keys")
         .forEach(it -> entry.get(it).change("This selects only the tools of imported keys."));

@@ -2,6 +2,7 @@ package io.signalbox.cli.resource;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliPathEncoder;
 import io.signalbox.cli.GatewayClient;
 import io.signalbox.cli.ServerCommand;
 import io.signalbox.cli.TerminalEscaper;
@@ -35,6 +36,16 @@ public final class GetResourceCommand extends ServerCommand {
     // Standard output stays a file that `apply` accepts.
     McpConnectionStatus.read(client, List.of(KindAndName.of(item)))
         .forEach(it -> it.print(TerminalWriter.standardError()));
+    if (item.path("kind").asText().equals("hook")) {
+      printLastRefusal(client.getOrEmpty("/v1/hooks/" + CliPathEncoder.encode(name)));
+    }
     return 0;
+  }
+
+  private static void printLastRefusal(JsonNode hook) {
+    if (hook.has("lastRefusal")) {
+      TerminalWriter.standardError()
+          .printFields(hook.path("lastRefusal"), "The last refusal was at {at:time}: {detail}");
+    }
   }
 }

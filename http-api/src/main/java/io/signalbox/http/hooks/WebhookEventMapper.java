@@ -64,12 +64,16 @@ final class WebhookEventMapper {
             delivery.body(),
             it -> payload.at(it).isTextual() ? payload.at(it) : Json.object());
     String type = hook.scheme().type().fill(texts).orElse("webhook." + hook.name());
-    String id =
-        hook.scheme()
-            .id()
-            .fill(delivery)
-            .or(() -> fingerprint)
-            .orElseGet(() -> UUID.randomUUID().toString());
+    Optional<String> sentId = hook.scheme().id().fill(delivery);
+    // A misspelt place would otherwise let each retry start another run.
+    if (sentId.isEmpty()
+        && hook.kind() == WebhookSettings.Kind.CUSTOM
+        && !hook.scheme().id().isEmpty()) {
+      throw ProblemException.malformed(
+          "The delivery has no ID at %s. Correct the hook's scheme.id."
+              .formatted(hook.scheme().id().text()));
+    }
+    String id = sentId.or(() -> fingerprint).orElseGet(() -> UUID.randomUUID().toString());
     if (id.isBlank() || id.length() > 256) {
       throw ProblemException.malformed(
           "The delivery's ID, %s, is blank or longer than 256 characters."

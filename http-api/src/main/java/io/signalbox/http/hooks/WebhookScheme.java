@@ -230,7 +230,9 @@ public record WebhookScheme(
     Optional<String> sent =
         matches || !time.place.readsPayload() ? time.place.fill(delivery) : Optional.empty();
     if (sent.isPresent() && !time.isRecent(sent.get(), now)) {
-      String detail = "The signature has expired. " + requirement();
+      String detail =
+          "The signature has expired. %s If the sender's retries keep their first time, raise scheme.tolerance."
+              .formatted(requirement());
       return Optional.of(
           ProblemException.of(401, "stale-signature", detail)
               .withCode(ErrorCode.SIGNATURE_EXPIRED));
@@ -246,13 +248,13 @@ public record WebhookScheme(
   private String requirement() {
     String header = signature.header.replace("|", " or ");
     if (signature.signed.isEmpty()) {
-      return "%s must be %sSECRET.".formatted(header, signature.prefix);
+      return "%s must be %sSECRET, where SECRET is the value of the hook's secret."
+          .formatted(header, signature.prefix);
     }
     String age =
         time.tolerance.equals(TOLERANCE) ? "five minutes" : time.tolerance.toSeconds() + " seconds";
-    return "%s must be a signature of the body made %s."
-        .formatted(
-            header, time.place.isEmpty() ? "with the webhook's secret" : "within the last " + age);
+    return "%s must be a signature of the body made with the webhook's secret%s."
+        .formatted(header, time.place.isEmpty() ? "" : " within the last " + age);
   }
 
   /** Returns what identifies a verified delivery even if somebody has changed its unsigned ID. */

@@ -1,4 +1,4 @@
-package io.signalbox.agents.tool.secrets;
+package io.signalbox.protocol.run;
 
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
  * Names the fields of the documented logins that identify a party and prove nothing. They also
  * occur in business data, which masking would change. Every other field is confidential.
  */
-final class PublicSecretFields {
+public final class PublicSecretFields {
   private static final Pattern GRANT_TYPE =
       Pattern.compile(
           "authorization_code|client_credentials|implicit|password|refresh_token|urn:ietf:.*");
@@ -23,7 +23,7 @@ final class PublicSecretFields {
 
   private PublicSecretFields() {}
 
-  static boolean isPublic(Map<String, String> secret, String field) {
+  public static boolean isPublic(Map<String, String> secret, String field) {
     String value = secret.getOrDefault(field, "");
     return switch (field) {
       case "username" -> !mayBeApiKey(value, secret.getOrDefault("password", ""));

@@ -6,6 +6,7 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.PublicSecretFields;
 import io.signalbox.protocol.run.SecretMarker;
 import java.net.URI;
 import java.net.URLEncoder;

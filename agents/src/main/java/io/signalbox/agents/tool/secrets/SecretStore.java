@@ -14,6 +14,7 @@ import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.PublicSecretFields;
 import io.signalbox.protocol.run.SecretMarker;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.io.IOException;
@@ -171,7 +172,8 @@ public final class SecretStore {
     var configured = usesExactName ? all.get(name) : all.get(StoredSecret.environmentName(name));
     var found = configured == null ? storedFields(name) : configured;
     for (var value : found.entrySet()) {
-      if (value.getValue().length() < MIN_LENGTH) {
+      if (value.getValue().length() < MIN_LENGTH
+          && !PublicSecretFields.isPublic(found, value.getKey())) {
         throw NodeSecrets.configurationError(
             "The call cannot be made because the secret '%s' is too short to be masked in responses. It must have at least %d characters."
                 .formatted(name, MIN_LENGTH));

@@ -125,14 +125,24 @@ public record UserConnectionRoutes(
   private ApiResponse putToken(ApiCall call) {
     ConnectionTarget target = ConnectionTargets.read(modules, call).find(keyOf(call).server());
     JsonFieldReader fields = JsonFieldReader.of(call.json());
-    String token = fields.requiredText("token").strip().replaceFirst("(?i)^Bearer +", "");
+    String given = fields.requiredText("token").strip();
+    String token = given.replaceFirst("(?i)^Bearer +", "");
+    // The gateway adds no scheme to a header that the definition names itself.
+    boolean isWholeHeader =
+        target
+            .authentication()
+            .placement()
+            .keyName()
+            .filter("Authorization"::equalsIgnoreCase)
+            .isPresent();
     if (!token.isEmpty() && !TOKEN.matcher(token).matches()) {
       fields.addError("token", "must have from 4 to 16,384 printable ASCII characters");
     } else if (call.header("Authorization").filter(it -> it.endsWith(" " + token)).isPresent()) {
       fields.addError("token", "is your credential for this gateway; give one of the service");
     }
     fields.validate();
-    UserConnection made = connections.connect(call.caller(), target, new SecretValue(token));
+    UserConnection made =
+        connections.connect(call.caller(), target, new SecretValue(isWholeHeader ? given : token));
     reviewOffer(call);
     return ApiResponse.ok(toJson(made, List.of(target)));
   }

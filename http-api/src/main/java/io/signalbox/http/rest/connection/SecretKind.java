@@ -17,13 +17,15 @@ import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.connection.StoredSecret;
+import io.signalbox.protocol.run.PublicSecretFields;
 import io.signalbox.protocol.run.SecretMarker;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /** Secrets, whose values can be written but never read. No error repeats a value. */
 public record SecretKind(ConnectionDirectory directory) implements ResourceKind<SecretKind.Spec> {
@@ -86,10 +88,10 @@ public record SecretKind(ConnectionDirectory directory) implements ResourceKind<
     String text = json.orElseGet(() -> normalize(fields.requiredText("value")));
     if (text.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
       fields.addError("value", "must have at most " + MAX_BYTES + " bytes");
-    } else if (!text.isEmpty() && values(text).anyMatch(it -> it.length() < MIN_LENGTH)) {
+    } else if (!text.isEmpty() && hasShortValue(fieldsOf(text))) {
       fields.addError(
           "value",
-          "must have at least 4 characters, also in each field, so that responses can be masked");
+          "must have at least 4 characters, also in each confidential field, so that responses can be masked");
     }
     return new SecretValue(text);
   }
@@ -113,14 +115,27 @@ public record SecretKind(ConnectionDirectory directory) implements ResourceKind<
     return trimmed.isEmpty() ? text : trimmed;
   }
 
-  private static Stream<String> values(String text) {
+  private static boolean hasShortValue(Map<String, String> secret) {
+    return secret.entrySet().stream()
+        .filter(it -> !PublicSecretFields.isPublic(secret, it.getKey()))
+        .anyMatch(it -> it.getValue().length() < MIN_LENGTH);
+  }
+
+  private static Map<String, String> fieldsOf(String text) {
     try {
       JsonNode json = Json.MAPPER.readTree(text);
       return json.isObject() && !json.isEmpty()
-          ? json.valueStream().map(it -> it.isTextual() ? it.textValue() : it.toString())
-          : Stream.of(text);
+          ? json.propertyStream()
+              .collect(
+                  Collectors.toMap(
+                      Map.Entry::getKey,
+                      it ->
+                          it.getValue().isTextual()
+                              ? it.getValue().textValue()
+                              : it.getValue().toString()))
+          : Map.of("", text);
     } catch (JsonProcessingException _) {
-      return Stream.of(text);
+      return Map.of("", text);
     }
   }
 
