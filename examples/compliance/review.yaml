@@ -367,6 +367,7 @@ use:
                 ${ ($context.settings.people | with_entries(.key |= ascii_downcase)) as $people | $context + {
                      authors: ([.authors[] | $people[ascii_downcase] // (., ascii_downcase) | "user:" + ltrimstr("user:")] | unique),
                      lines: ($context.assessment.details | .requests + .findings + .leftOut + .accepted),
+                     risk: ($context.assessment.report.risk | "\(if . == "none" then "no" else . end) risk"),
                      page: "\($context.settings.console)/approvals?run=\($workflow.id | @uri)" } }
         - stillCurrent: { call: requireCurrent }
         - open: { call: write, with: { tool: github.set-decision, arguments: '${ $context.assessment.question + { decision: "ask" } }' } }
@@ -393,7 +394,7 @@ use:
             set: >-
               ${ $context as { $pr, $repository, assessment: { $report } } | {
                    project: $repository.jira_project, type: $context.settings.ticket.type, summary: "Compliance review: \($pr.name)",
-                   description: ("\($pr.title)\nby \($pr.author), \($pr.url) (\($pr.state)), commit \($pr.sha) into \($pr.base): \($report.risk) risk\n\n"
+                   description: ("\($pr.title)\nby \($pr.author), \($pr.url) (\($pr.state)), commit \($pr.sha) into \($pr.base): \($context.risk)\n\n"
                      + "\($context.lines | join("\n")[:20000])\n\nReviewer (\($report.reviewer.by)): \($report.reviewer.summary)\n\n"
                      + "Owner \($repository.owner_team), data class \($repository.data_class).\n\nDecide in Signalbox: \($context.page)") } }
         # Some projects refuse labels, so the second attempt has none.
@@ -418,7 +419,7 @@ use:
             with:
               heading: Compliance review needed
               lines: ${ [$context.pr.title] + $context.lines }
-              links: ${ ["*\($context.assessment.report.risk) risk*. <\($context.page)|Decide in Signalbox>"] }
+              links: ${ ["*\($context.risk)*. <\($context.page)|Decide in Signalbox>"] }
       catch: { do: [{ tellElsewhere: { call: alert, with: { what: waits for a compliance officer, why: '${ "\($context.page) \($error.detail)" }' } } }] }
 
     # The first branch to end wins. A change of the pull request interrupts only this wait, and never a write.
@@ -429,10 +430,10 @@ use:
           - ask:
               call: approval
               metadata:
-                ifApproved: The findings are accepted, and the secrets count as revoked. An open pull request passes the compliance check.
+                ifApproved: The findings are accepted, and a secret among them counts as revoked. An open pull request passes the compliance check.
                 ifRejected: The compliance check fails until an officer approves.
               with:
-                title: ${ $context | "\(if .outcome then "Close the secrets of" else "Merge" end) \(.pr.name) at \(.pr.sha[:7])? \(.assessment.report.risk) risk" }
+                title: ${ $context | "\(if .outcome then "Close the secrets of" else "Merge" end) \(.pr.name) at \(.pr.sha[:7])? \(.risk)" }
                 details: >-
                   ${ $context | .assessment.details + {
                        pullRequest: (.pr | { title, author, base, state, url }), repository: (.repository | { owner_team, data_class }),

@@ -51,7 +51,7 @@ class ReviewFindingsJourney extends ComplianceReviewFixture {
     decide(approvalAfter(run, first), "reject");
     assertThat(decisionOf(run)).isEqualTo("closed");
     assertThat(effects("jira.transition")).isEmpty();
-    assertThat(effects("slack.update").getLast().toString()).contains("revoke the secret");
+    assertThat(effects("slack.update").getLast().toString()).containsIgnoringCase("revoke");
 
     String again = deliver(closed);
     decide(approvalOf(again), "approve");

@@ -56,6 +56,7 @@ class ReviewSequencesJourney {
   private final Set<String> deliveries = new HashSet<>();
   private final Set<Changes> approved = new HashSet<>();
   private final Set<Changes> rejected = new HashSet<>();
+  private final Set<Changes> closed = new HashSet<>();
   private Path data;
   private LiveNodes gateway;
   private Client admin;
@@ -168,10 +169,12 @@ class ReviewSequencesJourney {
       if (!letsExpire && officer.nextInt(3) == 0) {
         boolean approves = officer.nextInt(3) > 0;
         String path = "/v1/approvals/" + approval.path("id").asText() + "/decisions";
-        if (admin.post(path, approves ? "{decision: approve}" : "{decision: reject}").status()
-                == 200
-            && isAboutMerge(approval)) {
+        String decision = approves ? "{decision: approve}" : "{decision: reject}";
+        boolean isDecided = admin.post(path, decision).status() == 200;
+        if (isDecided && isAboutMerge(approval)) {
           (approves ? approved : rejected).add(changesOf(approval));
+        } else if (isDecided && approves) {
+          closed.add(changesOf(approval));
         }
       }
     }
@@ -328,16 +331,25 @@ class ReviewSequencesJourney {
     if (secrets.stream().dropWhile(it -> !hasStatus(it, "approved")).count() > 1) {
       found.add("#" + pull.number() + " asked again about a secret that was closed");
     }
-    checkRepetitions(sequence, merges, found);
+    checkRepetitions(sequence, asked, found);
   }
 
-  /** An accepted finding is not put to an officer again, unless its changes are rejected. */
+  /**
+   * An accepted finding or a closed secret is not put to an officer again, unless its changes are
+   * rejected.
+   */
   private static void checkRepetitions(
-      PullRequestSequence sequence, List<JsonNode> merges, List<String> found) {
+      PullRequestSequence sequence, List<JsonNode> asked, List<String> found) {
     Set<Patch> accepted = new HashSet<>();
     boolean isSettled = false;
-    for (JsonNode request : merges) {
+    for (JsonNode request : asked) {
       Patch patch = sequence.patchOf(changesOf(request));
+      if (!isAboutMerge(request)) {
+        if (hasStatus(request, "approved") && patch.content() == Content.SECRET) {
+          accepted.add(patch);
+        }
+        continue;
+      }
       boolean isNeedless = isSettled && !names(request, "pushed earlier|rejected or expired");
       if (accepted.contains(patch) && (isNeedless || names(request, "f\\.py(:|, because)"))) {
         found.add("the accepted changes of " + changesOf(request) + " needed another approval");
@@ -399,6 +411,10 @@ class ReviewSequencesJourney {
   }
 
   private boolean isApproved(PullRequestSequence sequence, Changes changes) {
-    return approved.stream().map(sequence.patches::get).anyMatch(sequence.patchOf(changes)::equals);
+    Patch patch = sequence.patchOf(changes);
+    return Stream.concat(
+            approved.stream(), closed.stream().filter(_ -> patch.content() == Content.SECRET))
+        .map(sequence.patches::get)
+        .anyMatch(patch::equals);
   }
 }
