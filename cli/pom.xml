@@ -5,7 +5,7 @@
   <artifactId>cli</artifactId>
   <name>Signalbox :: Command line</name>
   <dependencies>
-    <!-- Only its package support.net is used, which needs nothing but the JDK. -->
+    <!-- Only constants and its package support.net are used, which need nothing but the JDK. -->
     <dependency><groupId>io.signalbox</groupId><artifactId>protocol</artifactId>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

@@ -84,6 +84,7 @@ start() {
   need_build $SERVER cli
   prepare_data
   find_missing "$@"
+  [ -z "$others" ] || warn_of_other_build
   [ -n "$missing" ] || check_applied
   if [ -n "$foreground" ] && [ -n "$missing" ]; then
     [ -z "$index" ] || set -- "$@" --node-index "$index"
@@ -124,6 +125,23 @@ find_missing() { # ARGUMENT...: sets $missing to the requested nodes that are no
     '' | *"${alike% *} "[2-9]" --node-index "*) ;;
     *) fail "The running nodes were started with other options." "Use the same options, or run \`signalbox server stop\` first. $SECOND_SERVER" ;;
   esac
+}
+
+version_in() { # CLASS_PATH: prints the version of the server's jar
+  case $1 in */cluster-config-[0-9]*) set -- "${1#*/cluster-config-}" && printf '%s' "${1%%.jar*}" ;; esac
+}
+
+warn_of_other_build() { # Warns if the running nodes are not the build that this command would start.
+  theirs=$(version_in "$others")
+  ours=$(version_in "$(class_path $SERVER)")
+  commit=$(product_commit)
+  remedy="To replace it, run \`signalbox server stop\`, and then run this command again."
+  if [ -n "$theirs" ] && [ "$theirs" != "$ours" ] &&
+    [ "$(printf '%s\n' "$theirs" "$ours" | sort -t . -k 1,1n -k 2,2n -k 3,3n | head -n 1)" = "$theirs" ]; then
+    say "warning: The running server is $theirs, an older release than this command ($ours), so it has not been upgraded. $remedy"
+  elif [ -n "$commit" ] && [ "${others#*"-Dio.signalbox.commit=$commit "}" = "$others" ]; then
+    say "warning: The running server is another build than this command ($commit), so it has not been upgraded. $remedy"
+  fi
 }
 
 running_value() { # OPTION DEFAULT: prints the value that the running nodes were started with

@@ -31,7 +31,7 @@ export default function SettingsPage() {
         <StatusBadge small state={defaults ? 'done' : 'caution'} word={defaults ? 'On' : 'Off'} />
         <p>{defaults
           ? 'Members cannot get around a tool’s safeguards, a leaver’s work pauses, and a definition with a slip is refused. The safe defaults also fix the two settings below.'
-          : 'The gateway behaves as release 0.6 did. For example, a member can copy a tool without its approvers, and a leaver’s grant keeps paying.'}</p>
+          : 'The gateway keeps its earlier behaviour. For example, a member can copy a tool without its approvers, and a leaver’s grant keeps paying.'}</p>
       </Card>
       <Card title="Separation of teams" actions={mayWrite && !defaults && separationSwitch}>
         <StatusBadge small state={isSeparated ? 'done' : 'caution'} word={isSeparated ? 'On' : 'Off'} />

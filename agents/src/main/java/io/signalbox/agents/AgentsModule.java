@@ -57,6 +57,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
+import io.signalbox.protocol.thread.LostCallPricer;
 import io.signalbox.protocol.thread.ModelCallRecorder;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -124,6 +125,7 @@ public final class AgentsModule {
       DetectorCatalog detectors,
       ModelDirectory models,
       BiFunction<Perform, ModelCallRecorder, RunCommand.Performed> modelCalls,
+      LostCallPricer lostCalls,
       MemoryCallGuard memoryCalls,
       ConnectionDirectory connections) {
     public Services {
@@ -260,6 +262,7 @@ public final class AgentsModule {
         guardrails.detectors(),
         new ConfiguredModelDirectory(models, limits),
         modelExecutor::execute,
+        pipeline::priceLostCall,
         new MemoryCallGuard(pipeline, guardrails),
         new NodeConnectionDirectory(
             settings.models(), models.providers(), secrets, new EgressGuard(tools.egress())));

@@ -58,7 +58,7 @@ final class DefaultsCommand extends ServerCommand {
   private static String describe(JsonNode settings) {
     return settings.has("defaults")
         ? "The safe defaults of 0.7 are on."
-        : "The safe defaults are off, so the gateway behaves as release 0.6 did. Turn them on with `signalbox server defaults 0.7`.";
+        : "The safe defaults are off, so the gateway keeps its earlier behaviour. Turn them on with `signalbox server defaults 0.7`.";
   }
 
   private static void printPreview(JsonNode preview, TerminalWriter to) {

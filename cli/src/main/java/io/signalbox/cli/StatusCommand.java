@@ -95,6 +95,7 @@ final class StatusCommand extends ServerCommand {
         out.println(caller.path("principal").asText() + ": " + caller.path("notice").asText());
       }
     }
+    UpgradeCommand.warnIfOlder(status.path("upgrade"), status.path("version").asText());
     if (!ready && client.proxy().isPresent()) {
       throw CliException.local(
           "The server is not ready, or the proxy %s does not pass requests on to it."

@@ -2,6 +2,7 @@ package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.cluster.FormatLevel;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -18,7 +19,22 @@ final class UpgradeCommand extends ServerCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {
     JsonNode upgrade = client.get(PATH);
+    warnIfOlder(upgrade, "");
     return showLine(upgrade, describe(upgrade));
+  }
+
+  /**
+   * Warns if the server predates this command, because its answers then look like those of a
+   * finished upgrade.
+   *
+   * @param version the server's version, or empty if it is unknown
+   */
+  static void warnIfOlder(JsonNode upgrade, String version) {
+    if (upgrade.path("newestLevel").asInt(FormatLevel.NEWEST) < FormatLevel.NEWEST
+        || VersionProvider.isOlder(version, VersionProvider.VERSION)) {
+      TerminalWriter.warn(
+          "The running server is an older release than this command, so it has not been upgraded. To upgrade it, stop it and start it with this release.");
+    }
   }
 
   static String describe(JsonNode upgrade) {
@@ -29,7 +45,7 @@ final class UpgradeCommand extends ServerCommand {
     List<String> older = DisplayFormat.texts(upgrade.path("olderNodes"));
     String nextStep =
         older.isEmpty() ? "Run" : "Upgrade " + String.join(", ", older) + ", and then run";
-    return "The upgrade is not finalized, so the cluster still writes format level %d and can be rolled back. %s `signalbox upgrade finalize` to move to level %d."
+    return "The upgrade is not finalized, so the cluster still writes format level %d and can be rolled back. %s `signalbox server upgrade finalize` to move to level %d."
         .formatted(level, nextStep, upgrade.path("newestLevel").asInt());
   }
 
@@ -81,6 +97,7 @@ final class UpgradeCommand extends ServerCommand {
     @Override
     protected int execute(GatewayClient client) throws CliException {
       JsonNode before = client.get(PATH);
+      warnIfOlder(before, "");
       if (before.path("finalized").asBoolean()) {
         return showLine(before, describe(before));
       }

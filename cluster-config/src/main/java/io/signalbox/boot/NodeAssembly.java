@@ -198,6 +198,7 @@ final class NodeAssembly implements AutoCloseable {
             agents.quotas(),
             agents.dispatcher(),
             agents.modelCalls(),
+            agents.lostCalls(),
             sharedServices.callJournal(),
             blobs,
             Optional.of(settings.adminKey().administrator()),

@@ -105,6 +105,25 @@ class LauncherJourney {
   }
 
   @Test
+  void startSaysThatAnotherBuildIsRunning() throws Exception {
+    replaceJava();
+    Path jars = folder.resolve("lib/cluster-config.jars");
+    Files.delete(jars);
+    Files.writeString(jars, "cluster-config-0.9.0.jar\n");
+    Files.writeString(folder.resolve("lib/commit"), "aaa");
+    assertThat(launch("start").code()).isZero();
+    assertThat(launch("start").text()).contains("already running").doesNotContain("warning");
+
+    Files.writeString(folder.resolve("lib/commit"), "bbb");
+    assertThat(launch("start").text()).contains("another build than this command (bbb)");
+
+    Files.writeString(jars, "cluster-config-0.10.0.jar\n");
+    Said newer = launch("start");
+    assertThat(newer.text()).contains("0.9.0, an older release than this command (0.10.0)");
+    assertThat(newer.code()).isZero();
+  }
+
+  @Test
   void aConfigurationErrorIsPrintedOnceWithoutAStackTrace() throws Exception {
     Path config = Files.writeString(folder.resolve("bad.conf"), "signalbox.leave-notice = soon");
     Said started = launch("start", "--port", "0", "--config", config.toString());

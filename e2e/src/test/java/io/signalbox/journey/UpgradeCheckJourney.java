@@ -121,7 +121,7 @@ class UpgradeCheckJourney {
       assertThat(cli.run("server", "upgrade", "finalize", "--yes").expect(0)).contains(list);
       assertThat(cli.run("server", "status").expect(0)).doesNotContain("Attention");
 
-      assertThat(findSuspect(admin, "soon")).isEqualTo("release 0.6 or earlier");
+      assertThat(findSuspect(admin, "soon")).isEqualTo("release 0.5");
       sql("update release_change set at = at - interval '2 days'");
       assertThat(findSuspect(admin, "later")).isBlank();
     }

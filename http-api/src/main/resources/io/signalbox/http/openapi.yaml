@@ -5227,7 +5227,7 @@ components:
         costMicros: {type: integer, description: The cost in millionths of a US dollar.}
         cacheWriteTokens: {type: integer}
         reasoningTokens: {type: integer}
-        unpricedCalls: {type: integer, description: "The part of `calls` that is missing from the cost, because the model had no price or the call was lost with its node."}
+        unpricedCalls: {type: integer, description: "The part of `calls` that is missing from the cost, because the model had no price or a lost call has no estimate."}
         failedCalls: {type: integer, description: The calls that failed without consuming a token. They are not part of `calls`.}
         estimatedCalls: {type: integer, description: The part of `calls` whose cost rests on an assumed price or on assumed tokens.}
     ModelCall:

@@ -34,6 +34,7 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops;
 import io.signalbox.protocol.support.concurrent.CpuScheduler;
 import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.protocol.thread.LostCallPricer;
 import io.signalbox.protocol.thread.ModelCallRecorder;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer;
@@ -173,6 +174,7 @@ public final class RuntimeModule {
       QuotaRequester quotaRequester,
       ActorRef<Perform> dispatcher,
       BiFunction<Perform, ModelCallRecorder, RunCommand.Performed> modelCalls,
+      LostCallPricer lostCalls,
       CallJournal callJournal,
       BlobStore blobs,
       Optional<AdminCredential> administrator,
@@ -264,7 +266,7 @@ public final class RuntimeModule {
     boolean executesCalls = Cluster.get(system).selfMember().hasRole(NodeRole.RUNTIME.text());
     if (executesCalls) {
       outbox.start(new BackgroundLoops(system));
-      startBackgroundWork(system, database, settings, clock);
+      startBackgroundWork(system, database, settings, lostCalls, clock);
     }
     var tenantRules = catalog.tenantRules();
     var views = PostgresViews.create(database, keys, settings.views());
@@ -319,12 +321,21 @@ public final class RuntimeModule {
 
   /** Starts the background work of nodes that host runs. */
   private static void startBackgroundWork(
-      ActorSystem<?> system, Database database, RuntimeSettings settings, InstantSource clock) {
+      ActorSystem<?> system,
+      Database database,
+      RuntimeSettings settings,
+      LostCallPricer lostCalls,
+      InstantSource clock) {
     CheckpointSigner ledger = new CheckpointSigner(settings.audit(), clock);
     AuditTrail trail = AuditTrail.of(system);
     BackgroundLoops loops = new BackgroundLoops(system);
     new JournalReader(
-            system, database, settings.views(), ledger, it -> trail.record(tamperingNote(it)))
+            system,
+            database,
+            settings.views(),
+            ledger,
+            lostCalls,
+            it -> trail.record(tamperingNote(it)))
         .start(loops);
     RetentionService.start(system, database, settings.retention(), settings.blobs(), ledger);
     WakeService.start(system, database, settings.views());

@@ -117,11 +117,20 @@ public final class FormatLevelStore implements ClusterUpgrade {
     Sql.lock(connection, "release");
     Optional<String> previous =
         Sql.first(connection, LAST_RELEASE, row -> row.getString("version"))
-            .or(() -> Optional.of("0.6 or earlier").filter(_ -> isPending()));
+            .or(() -> Optional.of(releaseOfLevel()).filter(_ -> isPending()));
     String sql = "insert into release_change (version, previous_version) values (?, ?)";
     return previous.equals(Optional.of(release))
         ? 0
         : Sql.update(connection, sql, release, previous);
+  }
+
+  /** Names the release that wrote the stored level. A later one may have run without finalizing. */
+  private String releaseOfLevel() {
+    return switch (level.current()) {
+      case FormatLevel.PREVIOUS -> "0.4 or earlier";
+      case 8 -> "0.5";
+      default -> "0.6";
+    };
   }
 
   private int raiseToNewest(Connection connection) throws SQLException {

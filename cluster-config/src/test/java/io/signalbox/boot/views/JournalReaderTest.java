@@ -105,7 +105,9 @@ class JournalReaderTest {
             poller,
             true);
     var signer = new CheckpointSigner(ViewsHarness.audit(), InstantSource.system());
-    var reader = new JournalReader(system, polled, ViewsHarness.SETTINGS, signer, _ -> {});
+    var reader =
+        new JournalReader(
+            system, polled, ViewsHarness.SETTINGS, signer, ViewsHarness.PRICER, _ -> {});
     sql("select adopt_database()");
     eventually(() -> assertThat(poller.poll(pool)).containsValue(Optional.empty()));
     commitRun("first");

@@ -83,7 +83,7 @@ class LostModelCallsTest {
                 query(
                     connection,
                     "select concat_ws(' ', sum(calls), sum(unpriced_calls), sum(failed_calls), sum(cost_micros), sum(estimated_calls)) from model_usage"))
-            .containsExactly("4 2 0 750 2");
+            .containsExactly("4 1 0 1750 3");
 
         // A parallel branch with the same request has another key.
         String parallel = record(pool, "cancelled", "other", 2500);

@@ -11,6 +11,7 @@ import io.signalbox.protocol.support.concurrent.BackgroundLoops;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.concurrent.ClientPolicy;
 import io.signalbox.protocol.support.settings.SettingsBinder;
+import io.signalbox.protocol.thread.LostCallPricer;
 import io.signalbox.protocol.view.Views;
 import io.signalbox.protocol.view.Views.RunRow;
 import io.signalbox.runtime.audit.AuditSettings;
@@ -37,6 +38,9 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 
 /** Runs the journal reader on one database and executes the queries of a test. */
 final class ViewsHarness implements AutoCloseable {
+  /** Prices each output token at one millionth of a dollar. */
+  static final LostCallPricer PRICER = (_, _, output) -> Optional.of(output);
+
   static final ViewSettings SETTINGS = settings("");
 
   private final ActorTestKit kit;
@@ -79,7 +83,7 @@ final class ViewsHarness implements AutoCloseable {
   BackgroundLoops reader(Database by, ViewSettings settings) {
     CheckpointSigner ledger = new CheckpointSigner(audit(), InstantSource.system());
     BackgroundLoops loops = new BackgroundLoops(kit.system());
-    new JournalReader(kit.system(), by, settings, ledger, _ -> {}).start(loops);
+    new JournalReader(kit.system(), by, settings, ledger, PRICER, _ -> {}).start(loops);
     return loops;
   }
 

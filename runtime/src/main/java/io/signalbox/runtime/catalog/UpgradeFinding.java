@@ -49,8 +49,8 @@ public enum UpgradeFinding {
       "Once the upgrade is finalized, these tasks also get the matching events that were published earlier in their run.",
       "If a task must get only later events, correlate on a value that the earlier ones lack, such as the ID of the question."),
   FIRST_TOKEN_LIMITS_ANSWER(
-      "These models have needed longer than their route's firstToken for a whole answer, and have not been seen to stream. If a model cannot stream, such a call now fails over.",
-      "Try a streamed call. If the provider refuses it, raise the route's firstToken above the time of a whole answer."),
+      "These models have needed longer than their route's firstToken for a whole answer, and have not been seen to stream. If a model cannot stream or is slow to begin, such a call now fails over.",
+      "Try a streamed call to the model itself, not to the route. If the provider refuses it, or its first token takes longer than firstToken, raise the route's firstToken above the time of a whole answer."),
   MCP_REPEAT_UNRECOGNIZED(
       "A client seems to open a new MCP session for each call of these tools. A reworded retry in another session is now sent as a new write.",
       "Declare action.identity for a tool that writes, or risk: read for one that does not."),

@@ -1,13 +1,17 @@
 package io.signalbox.runtime.thread;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.thread.ModelCallIds;
 import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.protocol.thread.StoredRequest;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /** Adds the attempts that were lost with their node to the call log and to the usage totals. */
 public final class LostCallLog {
@@ -97,6 +101,20 @@ public final class LostCallLog {
     var rows = new ThreadWrite.CallRows(List.of(call), Optional.empty(), Optional.empty());
     insert.add(0, rows, Optional.empty());
     Sql.execute(connection, INSERT, insert.parameters().toArray());
+  }
+
+  /** Loads the request of a lost call, unless its content was not kept or has been erased. */
+  public static Optional<JsonNode> loadRequest(
+      Connection connection, ContentKeyStore keys, StoredRequest request) throws SQLException {
+    Optional<UUID> thread = ThreadDigests.parse(request.thread());
+    Optional<UUID> digest = ThreadDigests.parse(request.digest());
+    if (thread.isEmpty() || digest.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<ThreadContentReader> reader = ThreadContentReader.open(connection, keys, thread.get());
+    return reader.isEmpty()
+        ? Optional.empty()
+        : reader.get().loadRequest(digest.get()).map(it -> it.body().tree());
   }
 
   /**

@@ -14,6 +14,7 @@ import io.signalbox.protocol.support.concurrent.BackgroundLoops;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
 import io.signalbox.protocol.support.concurrent.StageFailures;
+import io.signalbox.protocol.thread.LostCallPricer;
 import io.signalbox.runtime.audit.CheckpointSigner;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.BulkRows;
@@ -66,13 +67,14 @@ public final class JournalReader {
       Database database,
       ViewSettings settings,
       CheckpointSigner signer,
+      LostCallPricer pricer,
       Consumer<String> onTampering) {
     ContentKeyStore keys = ContentKeyStore.of(system.classicSystem());
     this.database = database;
     this.settings = settings;
     this.processor =
         new ViewBatchProcessor(
-            settings, database, signer, RecentRowCache.of(system.classicSystem()), keys);
+            settings, database, signer, RecentRowCache.of(system.classicSystem()), keys, pricer);
     this.replayer = new SkippedRunReplayer(settings, keys);
     this.onTampering = onTampering;
     this.detector = DatabaseOutage.of(system).detector();

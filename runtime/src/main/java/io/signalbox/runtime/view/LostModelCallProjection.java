@@ -1,6 +1,9 @@
 package io.signalbox.runtime.view;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Stored;
 import io.signalbox.protocol.access.Caller;
@@ -18,6 +21,7 @@ import io.signalbox.protocol.quota.QuotaEvent;
 import io.signalbox.protocol.quota.QuotaEventBatch;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.thread.LostCallPricer;
 import io.signalbox.protocol.thread.ModelCallIds;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ModelCallReference;
@@ -41,6 +45,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Logs the model calls that were in flight on a node that stopped. An executor logs a call when it
@@ -48,6 +54,7 @@ import java.util.stream.Stream;
  * session has recorded that the end of a call is unknown.
  */
 final class LostModelCallProjection {
+  private static final Logger LOG = LoggerFactory.getLogger(LostModelCallProjection.class);
   private static final int FETCH_SIZE = 8;
 
   /** A node of release 0.4 would not withdraw the entry of a cancelled call that it ends. */
@@ -78,9 +85,14 @@ final class LostModelCallProjection {
    * A lost attempt.
    *
    * @param billPrefix the beginning of the keys of its reservations
+   * @param tokens what it has consumed according to the journal; empty for a cancelled call
    */
   private record LostCall(
-      ModelCallRecord call, String executionKey, String billPrefix, Instant noticedAt) {}
+      ModelCallRecord call,
+      String executionKey,
+      String billPrefix,
+      Instant noticedAt,
+      Optional<LostCallTokens> tokens) {}
 
   private record Start(Owner owner, String namespace) {}
 
@@ -111,7 +123,8 @@ final class LostModelCallProjection {
     }
   }
 
-  void store(Connection connection, ContentKeyStore keys) throws SQLException {
+  void store(Connection connection, ContentKeyStore keys, LostCallPricer pricer)
+      throws SQLException {
     List<LostCall> calls = new ArrayList<>();
     for (Loss loss : losses) {
       if (loss.isCancelled() && !Sql.exists(connection, LOGS_CANCELLED)) {
@@ -140,9 +153,34 @@ final class LostModelCallProjection {
         reserved = ReservedEstimates.read(connection, tenant, call.result().startedAt());
         estimates.put(tenant, reserved);
       }
-      ModelCallRecord priced =
-          reserved.findCost(lost.billPrefix()).map(call::withEstimate).orElse(call);
+      Optional<Long> cost = reserved.findCost(lost.billPrefix());
+      if (cost.isEmpty()) {
+        cost = estimateCost(connection, keys, pricer, lost);
+      }
+      ModelCallRecord priced = cost.map(call::withEstimate).orElse(call);
       LostCallLog.add(connection, priced, lost.noticedAt(), lost.executionKey());
+    }
+  }
+
+  /** Prices a call that no budget covers. A failure leaves it unpriced, so that the views go on. */
+  private static Optional<Long> estimateCost(
+      Connection connection, ContentKeyStore keys, LostCallPricer pricer, LostCall lost)
+      throws SQLException {
+    ModelCallRecord call = lost.call();
+    boolean countsTokens = call.api().isConversation() || call.api() == ModelApi.EMBEDDINGS;
+    if (lost.tokens().isEmpty() || !countsTokens) {
+      return Optional.empty();
+    }
+    try {
+      Optional<JsonNode> stored =
+          call.request().isEmpty()
+              ? Optional.empty()
+              : LostCallLog.loadRequest(connection, keys, call.request().get());
+      LostCallTokens tokens = stored.map(LostCallTokens::of).orElse(lost.tokens().get());
+      return pricer.findCostMicros(call, tokens.input(), tokens.output()).filter(it -> it > 0);
+    } catch (RuntimeException e) {
+      LOG.warn("The cost of the lost model call {} cannot be estimated.", call.id(), e);
+      return Optional.empty();
     }
   }
 
@@ -170,7 +208,10 @@ final class LostModelCallProjection {
     var origin =
         new ModelCallRecord.Origin(
             run.tenant(), runId, start.owner(), namespace, Optional.empty(), model, tags);
-    return Optional.of(toRecord(loss, key, key + "/", origin, reference, sent.get().batch().at()));
+    JsonNode request = sent.get().event().arguments().path("request");
+    var tokens = LostCallTokens.of(reference.isEmpty() ? request : MissingNode.getInstance());
+    Instant sentAt = sent.get().batch().at();
+    return Optional.of(toRecord(loss, key, key + "/", origin, reference, sentAt, tokens));
   }
 
   private static Optional<Dispatch> dispatch(RunEventBatch batch, String key) {
@@ -199,6 +240,11 @@ final class LostModelCallProjection {
             loss.key());
     Instant startedAt = askedAt.orElse(loss.at());
     String billPrefix = loss.key() + "/" + loss.call() + "/";
+    // The prompt is not journalled, but it continues that of the session's last answered call.
+    long earlierTokens =
+        history
+            .findLast(SessionEventBatch.class, LostModelCallProjection::usedTokens, "modelReplied")
+            .orElse(0L);
     return history
         .findLast(
             SessionEventBatch.class,
@@ -206,9 +252,25 @@ final class LostModelCallProjection {
             loss.key())
         .filter(it -> !it.agent().model().startsWith("a2a/")) // A remote agent is not a model.
         .map(
-            it ->
-                toRecord(
-                    loss, loss.key(), billPrefix, it.callOrigin(), Optional.empty(), startedAt));
+            it -> {
+              var prompt = Json.tree(List.of(it.agent().instructions(), it.tools(), it.message()));
+              var tokens = LostCallTokens.of(prompt).withInputOfAtLeast(earlierTokens);
+              return toRecord(
+                  loss,
+                  loss.key(),
+                  billPrefix,
+                  it.callOrigin(),
+                  Optional.empty(),
+                  startedAt,
+                  tokens);
+            });
+  }
+
+  private static Optional<Long> usedTokens(SessionEventBatch batch) {
+    return events(batch.facts(), SessionEvent.ModelReplied.class)
+        .map(it -> it.answer().usage().inputTokens() + it.answer().usage().outputTokens())
+        .filter(it -> it > 0)
+        .findFirst();
   }
 
   private static <T extends SessionEvent> Optional<T> event(
@@ -227,7 +289,8 @@ final class LostModelCallProjection {
       String billPrefix,
       ModelCallRecord.Origin origin,
       Optional<ModelCallReference> reference,
-      Instant startedAt) {
+      Instant startedAt,
+      LostCallTokens tokens) {
     String attempt = loss.row().persistenceId() + "\n" + loss.key() + "\n" + startedAt;
     String id = UUID.nameUUIDFromBytes(attempt.getBytes(StandardCharsets.UTF_8)).toString();
     long latencyMs = Math.max(1, Duration.between(startedAt, loss.at()).toMillis());
@@ -243,7 +306,9 @@ final class LostModelCallProjection {
     var call =
         new ModelCallRecord(
             callId, origin, request, api, model, result, TokenUsage.NONE, Optional.empty());
-    return new LostCall(call, executionKey, billPrefix, loss.at());
+    // A cancelled call may never have been sent.
+    var consumed = Optional.of(tokens).filter(_ -> !loss.isCancelled());
+    return new LostCall(call, executionKey, billPrefix, loss.at(), consumed);
   }
 
   /** The rows of an entity that precede a loss. */

@@ -3,6 +3,7 @@ package io.signalbox.runtime.view;
 import com.google.common.base.Throwables;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.thread.LostCallPricer;
 import io.signalbox.runtime.audit.CheckpointSigner;
 import io.signalbox.runtime.audit.entry.AuditEntryWriter;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -37,13 +38,16 @@ final class ViewBatchProcessor {
   private final CheckpointSigner signer;
   private final RecentRowCache recent;
   private final ContentKeyStore keys;
+  private final LostCallPricer pricer;
 
   ViewBatchProcessor(
       ViewSettings settings,
       Database database,
       CheckpointSigner signer,
       RecentRowCache recent,
-      ContentKeyStore keys) {
+      ContentKeyStore keys,
+      LostCallPricer pricer) {
+    this.pricer = pricer;
     this.settings = settings;
     this.database = database;
     this.readers = new ParallelSliceProcessor(database, settings);
@@ -120,7 +124,7 @@ final class ViewBatchProcessor {
     ParallelSliceProcessor.PendingWrites entries = readers.write(slices, connection, from);
     startedAt = System.nanoTime();
     for (ViewSlice slice : slices) {
-      slice.store(connection, keys);
+      slice.store(connection, keys, pricer);
       slice.headAdvances().forEach(heads::advance);
     }
     Position last = rows.getLast().position();

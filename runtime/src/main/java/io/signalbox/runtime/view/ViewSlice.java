@@ -11,6 +11,7 @@ import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.thread.LostCallPricer;
 import io.signalbox.runtime.action.ActionProjection;
 import io.signalbox.runtime.audit.ChainLink;
 import io.signalbox.runtime.audit.entry.AuditEntryExtractor;
@@ -197,7 +198,8 @@ final class ViewSlice {
   }
 
   /** Writes all views except the audit entries. */
-  void store(Connection connection, ContentKeyStore keys) throws SQLException {
+  void store(Connection connection, ContentKeyStore keys, LostCallPricer pricer)
+      throws SQLException {
     subscriptions.store(connection);
     new RunViewTables(connection).store(runRows);
     WakeProjection.store(connection, wakes.values());
@@ -205,7 +207,7 @@ final class ViewSlice {
         connection, runs.values().stream().flatMap(it -> it.row().stream()).toList());
     actions.store(connection, keys);
     spending.store(connection);
-    lostCalls.store(connection, keys);
+    lostCalls.store(connection, keys, pricer);
     sessions.store(connection);
     notifications.store(connection);
     references.store(connection);

@@ -19,6 +19,7 @@ import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.ProviderFailure;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.local.LocalToolCall;
+import io.signalbox.protocol.run.CallBudget;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ModelCallRecorder;
@@ -68,6 +69,11 @@ final class ModelCallReport implements ModelCallRecorder, AutoCloseable {
   @Override
   public void ended(List<ModelCallRecord> ended, Optional<ThreadStore.Response> response) {
     attempts.addAll(ended);
+  }
+
+  @Override
+  public Optional<CallBudget> budget() {
+    return recorder.budget();
   }
 
   @Override

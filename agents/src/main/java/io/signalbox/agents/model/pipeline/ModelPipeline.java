@@ -16,6 +16,7 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.PriceOption;
 import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.model.ModelNames;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.BudgetBalance;
@@ -26,6 +27,7 @@ import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.run.CallBudget;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.thread.LostCallPricer;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ModelCallRecorder;
 import java.math.BigDecimal;
@@ -73,6 +75,21 @@ public record ModelPipeline(
   /** Returns the tenant's current rules, or throws {@link RefusalException}. */
   public ModelCallRules rules(String tenant) {
     return Blocking.await(rulesSource.of(tenant));
+  }
+
+  /** Implements {@link LostCallPricer}. */
+  public Optional<Long> priceLostCall(ModelCallRecord call, long inputTokens, long outputTokens) {
+    String tenant = call.origin().tenant();
+    ModelPriceTable table = prices.forTenant(tenant);
+    String model =
+        rules(tenant)
+            .findRoute(call.model())
+            .flatMap(it -> it.models().stream().findFirst())
+            .map(it -> it.model())
+            .orElse(call.model());
+    return ModelNames.candidates(call.api(), model).stream()
+        .flatMap(it -> table.costMicros(it, TokenUsage.of(inputTokens, outputTokens)).stream())
+        .findFirst();
   }
 
   /** Executes a call within the given limits. */
@@ -247,7 +264,6 @@ public record ModelPipeline(
      */
     private static final int HEADROOM = 4;
 
-    private static final long LIKELY_OUTPUT_TOKENS = 1000;
     private static final long LOST_MILLIS = 30_000;
 
     private final CallBudget quotas;
@@ -362,7 +378,8 @@ public record ModelPipeline(
       // A reservation assumes about twice the usual input.
       TokenUsage likely =
           TokenUsage.of(
-              Math.ceilDiv(demand.inputTokens(), 2), Math.min(output, LIKELY_OUTPUT_TOKENS));
+              Math.ceilDiv(demand.inputTokens(), 2),
+              Math.min(output, LostCallPricer.LIKELY_OUTPUT_TOKENS));
       if (hasTokenRate) {
         long cached = cachedPrompts.expectedTokens(call.caller(), model());
         most = most.withRateTokens(Math.max(1, likely.input() - cached) + likely.output());

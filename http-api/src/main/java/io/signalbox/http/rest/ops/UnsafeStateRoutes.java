@@ -52,7 +52,7 @@ public record UnsafeStateRoutes(
       states.add(
           UnsafeState.of(
               "safe_defaults_off",
-              "The safe defaults are off, so the gateway behaves as release 0.6 did. For example, a member can copy a tool without its approvers, and a leaver's grant keeps paying.",
+              "The safe defaults are off, so the gateway keeps its earlier behaviour. For example, a member can copy a tool without its approvers, and a leaver's grant keeps paying.",
               "Run `signalbox server defaults 0.7`, which first shows what would stop working.",
               List.of()));
     }

@@ -1,0 +1,36 @@
+package io.signalbox.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.cluster.FormatLevel;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks that commands say when the running server has not been upgraded yet. */
+class OlderServerTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"server status", "server upgrade", "server upgrade finalize --yes"})
+  void onlyAnOlderServerGetsAWarning(String command) throws Exception {
+    for (int level : new int[] {FormatLevel.NEWEST - 1, FormatLevel.NEWEST}) {
+      String upgrade =
+          "{\"level\": %d, \"newestLevel\": %d, \"finalized\": true}".formatted(level, level);
+      try (CliHarness cli =
+          new CliHarness().at("/", 200, "{}").at(UpgradeCommand.PATH, 200, upgrade)) {
+        CliHarness.Result result = cli.run(command.split(" "));
+
+        assertThat(result.exit()).isZero();
+        assertThat(result.err().contains("an older release than this command"))
+            .isEqualTo(level < FormatLevel.NEWEST);
+      }
+    }
+  }
+
+  @Test
+  void versionsAreComparedByTheirNumbers() {
+    assertThat(VersionProvider.isOlder("0.9.0", "0.10.0")).isTrue();
+    assertThat(VersionProvider.isOlder("0.10.0", "0.9.0")).isFalse();
+    assertThat(VersionProvider.isOlder("0.6.0", "0.6.0")).isFalse();
+    assertThat(VersionProvider.isOlder("", "0.6.0")).isFalse();
+  }
+}
