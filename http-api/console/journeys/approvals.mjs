@@ -100,6 +100,17 @@ export const approvalJourneys = {
     assert.deepEqual((await env.request('GET', `/v1/approvals/${id}`)).arguments, { amount: 41 })
   },
 
+  async 'a frozen copy says so to an approver'({ env, open }) {
+    const page = await open('/approvals', env.carol)
+    const banner = page.getByText('This gateway is a frozen copy')
+    await page.getByText('Your account').waitFor({ state: 'attached' })
+    assert.equal(await banner.count(), 0)
+    const me = await env.request('GET', '/v1/me')
+    await page.route('**/v1/me', (route) => route.fulfill({ json: { ...me, operator: false, frozenCopy: true } }))
+    await page.reload()
+    await banner.waitFor()
+  },
+
   async 'the form warns that a corrected retry has dropped an earlier edit'({ env, open, name }) {
     const id = await payment(env, name)
     const approval = await env.request('GET', `/v1/approvals/${id}`)

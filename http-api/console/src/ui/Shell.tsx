@@ -48,6 +48,12 @@ export function Shell() {
       </header>
       <main id="content" className={css.content} tabIndex={-1}>
         {!up && <p role="status" className={css.cut}>The gateway is not responding. This page shows the last known state and reconnects automatically.</p>}
+        {who?.frozenCopy && (
+          <p role="status" className={css.cut}>
+            <b>This gateway is a frozen copy and sends nothing.</b> Calls that you approve here are sent only if an operator releases it.
+            {who.operator && <> To see what a release would send, run <code>signalbox server status</code>.</>}
+          </p>
+        )}
         {upgrade?.finalized === false && (
           <p role="status" className={css.cut}>
             <b>The upgrade is not finalized.</b> You can still roll back, and features that need format level {upgrade.newestLevel} are off.

@@ -48,13 +48,22 @@ class DatabaseCopyJourney {
       server.database("staging").execute("update notification set state = 'due', next_try = now()");
       String copy = server.database("staging").gatewayUrl();
       List<Integer> before = count(outside);
+      String releasedKey;
 
       try (GatewayNode node = LiveGateway.start(data, copy, settings)) {
         Client client = client(node);
         JsonNode state = findCopyState(client).orElseThrow();
-        assertThat(state.path("detail").asText()).contains("restored, cloned or promoted");
+        assertThat(state.path("detail").asText())
+            .contains("were running or had crashed", "restored, cloned or promoted");
+        assertThat(client.get("/v1/me").json().path("frozenCopy").asBoolean()).isTrue();
         assertThat(state.path("subjects").toString())
-            .contains("run invoice", "run unwanted", "ticks", "sink monitor", "notification");
+            .contains(
+                "Later: default: run invoice",
+                "Later: default: run unwanted",
+                "ticks",
+                "sink monitor",
+                "notification")
+            .doesNotContain("At once: default: run invoice");
         for (String approval :
             client
                 .get("/v1/approvals")
@@ -74,7 +83,14 @@ class DatabaseCopyJourney {
       }
       try (GatewayNode node = LiveGateway.start(data, copy, settings)) {
         Client client = client(node);
-        assertThat(client.history("invoice").toString()).contains("The database is a copy");
+        assertThat(client.run("invoice").toString()).contains("The database is a copy");
+        Eventually.get(
+            "the approved payment",
+            () -> findCopyState(client).orElseThrow().path("subjects").toString(),
+            it ->
+                it.matches(
+                    ".*At once: default: run invoice of \\S+ calls the tool pay with .*4711.*"));
+        assertThat(findCopyState(client.keyFor("user:ada", "admin"))).isEmpty();
         client
             .keyFor("user:ada", "admin")
             .send("DELETE", "/v1/freezes/database-copy", "")
@@ -92,9 +108,19 @@ class DatabaseCopyJourney {
           Eventually.get(path, () -> outside.received(path).size(), it -> it > earlier);
         }
         assertThat(outside.received("/pay")).hasSize(1);
+        assertThat(client.get("/v1/me").json().has("frozenCopy")).isFalse();
+        releasedKey = findKey(client);
       }
       try (GatewayNode node = LiveGateway.start(data, original.gatewayUrl(), settings)) {
-        assertThat(findCopyState(client(node))).isEmpty();
+        Client client = client(node);
+        assertThat(findCopyState(client)).isEmpty();
+        client
+            .post(
+                "/v1/approvals/" + client.approvalOf("invoice") + "/decisions",
+                "{decision: approve}")
+            .expect(200);
+        client.completed("invoice");
+        assertThat(findKey(client)).isEqualTo(releasedKey);
       }
     }
   }
@@ -109,6 +135,12 @@ class DatabaseCopyJourney {
             "{kind: webhook, people: [{principal: 'user:olga', roles: [officer]}], config: {url: '%s/notice', secret: shared}}"
                 .formatted(url))
         .expect(201);
+    client
+        .put(
+            "/v1/tools/pay",
+            "{kind: http, description: Pays, risk: write, config: {method: post, url: '%s/pay'}}"
+                .formatted(url))
+        .expect(201);
     String post = "{call: http, with: {method: post, endpoint: '" + url + "%s'}}";
     client.deploy(
         "ticks", "schedule: {every: PT1S}\ndo: [{tick: %s}]".formatted(post.formatted("/tick")));
@@ -117,9 +149,8 @@ class DatabaseCopyJourney {
         """
         do:
           - sign: {call: approval, with: {title: Pay, approvers: ['role:officer'], notify: [team]}}
-          - pay: %s
-        """
-            .formatted(post.formatted("/pay")));
+          - pay: {call: tool, with: {tool: pay, arguments: {invoice: 4711}}}
+        """);
     for (String run : List.of("invoice", "unwanted")) {
       client.start("pays", "id: " + run);
       client.waiting(run, "approval");
@@ -128,6 +159,13 @@ class DatabaseCopyJourney {
         "both approvals",
         () -> client.get("/v1/approvals").json().path("items"),
         it -> it.size() == 2);
+  }
+
+  private static String findKey(Client client) throws Exception {
+    return client.history("invoice").stream()
+        .flatMap(it -> it.findValuesAsText("key").stream())
+        .findFirst()
+        .orElseThrow();
   }
 
   private static List<Integer> count(RecordingService outside) {

@@ -5193,6 +5193,7 @@ components:
         teams: {type: array, items: {type: object, required: [name, lead], properties: {name: {type: string}, lead: {type: boolean}}}}
         memberDefault: {type: boolean, description: "Whether the default role `member` applies, which allows everything except administration."}
         notice: {type: string, description: "Explains the default role, undefined roles or the absence of any permission."}
+        frozenCopy: {type: boolean, description: Present while the gateway is frozen because its database is a copy.}
         groupsNotice: {type: string, description: "Explains that the identity provider left the caller's groups out of the token."}
     WaysToSignIn:
       type: object

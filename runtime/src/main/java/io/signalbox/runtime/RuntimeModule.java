@@ -72,6 +72,7 @@ import io.signalbox.runtime.retention.PostgresCallRetention;
 import io.signalbox.runtime.retention.QuotaRowRetention;
 import io.signalbox.runtime.retention.RetentionService;
 import io.signalbox.runtime.run.entity.CrashLoopDetector;
+import io.signalbox.runtime.run.entity.ReleasePreview;
 import io.signalbox.runtime.run.entity.RunDependencies;
 import io.signalbox.runtime.run.entity.RunEntity;
 import io.signalbox.runtime.run.entity.SlowDecisionExecutor;
@@ -222,6 +223,7 @@ public final class RuntimeModule {
             settings.memory().newAccounting(),
             settings.memory().newDecisionLimiter(),
             settings.runs());
+    CopyFreeze.of(system).previewWith(new ReleasePreview(parts)::findNextSteps);
     var runs =
         Entity.of(
             RunCommand.KEY,

@@ -80,7 +80,7 @@ public record CopyDetector(String address, Predicate<String> isInUse) {
     if (running.isEmpty()) {
       return other.filter(isInUse).map(it -> "Its original in " + it + " is in use.");
     }
-    String unfinished = "Its last nodes did not stop cleanly, and ";
+    String unfinished = "Its nodes were running or had crashed when they last wrote to it, and ";
     if (running.stream().allMatch(EarlierMember::isOfOtherDatabase)) {
       return Optional.of(unfinished + "it has been restored, cloned or promoted since.");
     }

@@ -1,5 +1,6 @@
 package io.signalbox.boot.cluster;
 
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.freeze.CopyFreeze.PendingWork;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops;
@@ -19,25 +20,27 @@ import org.slf4j.LoggerFactory;
 public record CopyStore(Database database, CopyFreeze freeze) implements CopyFreeze.Store {
   private static final Logger log = LoggerFactory.getLogger(CopyStore.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
-  private static final int LOGGED_ITEMS = 20;
 
   private static final String PENDING =
       """
-      select item, count(*) over () as total from (
-        select 1 as rank, format('%s: %s notification(s)', tenant, count(*)) as item
+      select *, count(*) over () as total from (
+        select 1 as rank, format('%s: %s notification(s)', tenant, count(*)) as item,
+          '' as tenant, '' as run, '' as status
         from notification where state = 'due' group by tenant
         union all
-        select 1, format('%s: %s push notification(s) of A2A tasks', tenant, count(*))
+        select 1, format('%s: %s push notification(s) of A2A tasks', tenant, count(*)), '', '', ''
         from a2a_push where not done group by tenant
         union all
-        select 1, format('the lifecycle events for the sink %s', name) from lifecycle_sink
+        select 1, format('the lifecycle events for the sink %s', name), '', '', ''
+        from lifecycle_sink
         union all
-        select 2, format('%s: run %s of %s/%s, %s', tenant, id, namespace, workflow, coalesce(
+        select case when waiting_for::text ~ '"(approval|event) ' then 4 else 2 end,
+          format('%s: run %s of %s/%s', tenant, id, namespace, workflow), tenant, id, coalesce(
           'waiting for ' || (select string_agg(it, ', ') from jsonb_array_elements_text(waiting_for) it),
-          status))
+          status)
         from run_view where ended_at is null
         union all
-        select 3, format('%s: schedule %s (%s %s)', tenant, id, kind, expression)
+        select 3, format('%s: schedule %s (%s %s)', tenant, id, kind, expression), '', '', ''
         from schedule where paused_at is null) pending
       order by rank, item limit 200
       """;
@@ -50,26 +53,42 @@ public record CopyStore(Database database, CopyFreeze freeze) implements CopyFre
       return;
     }
     store.freeze.impose(system, copy.get());
-    PendingWork work = store.findPendingWork();
     log.warn(
-        "{} {} It holds {} item(s) of work, such as {}. `signalbox server status` lists them.",
+        "{} `signalbox server status` lists its work. {}",
         copy.get().describe(),
-        CopyFreeze.REMEDY,
-        work.items().size() + work.omitted(),
-        work.items().stream().limit(LOGGED_ITEMS).toList());
+        CopyFreeze.REMEDY);
     new BackgroundLoops(system)
         .repeat(INTERVAL, INTERVAL, "Could not read whether the copy is released", store::poll);
   }
 
   @Override
   public PendingWork findPendingWork() {
-    record Row(String item, int total) {}
+    record Row(int rank, String item, String tenant, String run, String status, int total) {}
     List<Row> rows =
         database.callOrRefuse(
             it ->
-                Sql.query(it, PENDING, row -> new Row(row.getString("item"), row.getInt("total"))));
-    int omitted = rows.isEmpty() ? 0 : rows.getFirst().total() - rows.size();
-    return new PendingWork(rows.stream().map(Row::item).toList(), omitted);
+                Sql.query(
+                    it,
+                    PENDING,
+                    row ->
+                        new Row(
+                            row.getInt("rank"),
+                            row.getString("item"),
+                            row.getString("tenant"),
+                            row.getString("run"),
+                            row.getString("status"),
+                            row.getInt("total"))));
+    return new PendingWork(
+        rows.stream().filter(it -> it.rank() == 1).map(Row::item).toList(),
+        rows.stream()
+            .filter(it -> !it.run().isEmpty())
+            .map(
+                it ->
+                    new CopyFreeze.PendingRun(
+                        new RunId(it.tenant(), it.run()), it.item(), it.status()))
+            .toList(),
+        rows.stream().filter(it -> it.rank() == 3).map(Row::item).toList(),
+        rows.isEmpty() ? 0 : rows.getFirst().total() - rows.size());
   }
 
   @Override

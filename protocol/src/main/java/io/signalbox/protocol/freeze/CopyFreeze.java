@@ -1,10 +1,14 @@
 package io.signalbox.protocol.freeze;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.support.net.OutboundLock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -32,6 +36,8 @@ public final class CopyFreeze implements Extension {
   private final CompletableFuture<Boolean> lifted = new CompletableFuture<>();
   private volatile Optional<Copy> copy = Optional.empty();
   private volatile Runnable unlock = () -> {};
+  private final CompletableFuture<Function<RunId, List<NextStep>>> preview =
+      new CompletableFuture<>();
 
   /** The stored side of a copy. Methods block. */
   public interface Store {
@@ -42,15 +48,31 @@ public final class CopyFreeze implements Extension {
   }
 
   /**
-   * The work that a release would send.
+   * The unfinished work of a copy.
    *
+   * @param due the background work that a release sends at once
    * @param omitted the number of further items
    */
-  public record PendingWork(List<String> items, int omitted) {
+  public record PendingWork(
+      List<String> due, List<PendingRun> runs, List<String> schedules, int omitted) {
     public PendingWork {
-      items = List.copyOf(items);
+      due = List.copyOf(due);
+      runs = List.copyOf(runs);
+      schedules = List.copyOf(schedules);
     }
   }
+
+  /** An unfinished run, with its name for people and its status in the list of runs. */
+  public record PendingRun(RunId id, String name, String status) {}
+
+  /**
+   * A step that a run takes as soon as the copy is released.
+   *
+   * @param action a phrase such as "calls the tool pay"
+   * @param arguments those of a tool, which are content of the run
+   */
+  public record NextStep(
+      String action, Optional<JsonNode> arguments, String namespace, Owner owner) {}
 
   /**
    * A copy that has not been released.
@@ -97,6 +119,16 @@ public final class CopyFreeze implements Extension {
     return copy.map(
         it ->
             new Freeze(FREEZE_ID, Freeze.EVERYTHING, "", reason, "system:database", it.foundAt()));
+  }
+
+  /** Sets the function behind {@link #findNextSteps}. */
+  public void previewWith(Function<RunId, List<NextStep>> function) {
+    preview.complete(function);
+  }
+
+  /** Returns what the run would do at once after a release, and changes nothing. It blocks. */
+  public List<NextStep> findNextSteps(RunId run) {
+    return preview.resultNow().apply(run);
   }
 
   /** Starts the work now, or when the copy is released. */

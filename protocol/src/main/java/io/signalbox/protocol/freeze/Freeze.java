@@ -1,5 +1,6 @@
 package io.signalbox.protocol.freeze;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Owner;
 import java.time.Instant;
@@ -41,6 +42,12 @@ public record Freeze(String id, String what, String target, String reason, Strin
         || (what.equals(PERSON)
             && (Owner.isAmong(scope(), caller.principals())
                 || Owner.isAmong(scope(), caller.peopleNames())));
+  }
+
+  /** Returns whether this is the freeze of a copied database. */
+  @JsonIgnore
+  public boolean isOfCopy() {
+    return id.equals(CopyFreeze.FREEZE_ID);
   }
 
   /** Returns the rule name that journals and refusals report. */

@@ -14,7 +14,6 @@ import io.signalbox.protocol.connection.ProviderDefinition;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.definition.WorkflowDefinition;
-import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.journal.UnreadableRows;
@@ -228,8 +227,7 @@ final class TenantCatalogCache {
     Snapshot cached = current(tenant);
     boolean isReleased =
         copyFreeze.get().isEmpty()
-            && cached.rules().limits().freezes().stream()
-                .anyMatch(it -> it.id().equals(CopyFreeze.FREEZE_ID));
+            && cached.rules().limits().freezes().stream().anyMatch(Freeze::isOfCopy);
     if (!isOfThisServer(cached) || cached.version() < revision || isReleased) {
       return read(tenant).toCompletableFuture();
     }

@@ -63,6 +63,23 @@ public record TenantRules(
     return copy(version, tools, other, accessRules, accounts);
   }
 
+  /** Returns the rules that apply once a copy of the database has been released. */
+  public TenantRules afterRelease() {
+    var freezes = limits.freezes().stream().filter(it -> !it.isOfCopy()).toList();
+    return new TenantRules(
+        version,
+        tools,
+        agents,
+        grants,
+        taint,
+        new TenantLimits(limits.budgets(), freezes),
+        accessRules,
+        guardrails,
+        modelRoutes,
+        connections,
+        accounts);
+  }
+
   /** Returns a copy that also has this tool. */
   public TenantRules withTool(ToolDefinition tool) {
     Map<String, ToolDefinition> all = new HashMap<>(tools);

@@ -20,6 +20,7 @@ import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.audit.AuditArchive;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** The routes that show a caller its identity, its permissions and who has read its content. */
-public record CurrentCallerRoutes(ModuleClients modules, AuditArchive archive) {
+public record CurrentCallerRoutes(
+    ModuleClients modules, AuditArchive archive, CopyFreeze copyFreeze) {
   public List<HttpEndpoint> endpoints() {
     return List.of(
         HttpEndpoint.get("/v1/me", this::me).anyAuthenticated(OwnerRule.HANDLER),
@@ -51,6 +53,7 @@ public record CurrentCallerRoutes(ModuleClients modules, AuditArchive archive) {
         .forEach(it -> permissions.add(PermissionParser.toJson(it)));
     body.put("localAdmin", principal.localAdmin()).put("operator", principal.operator());
     body.put("administrator", principal.administers()).put("auditor", principal.audits());
+    copyFreeze.copy().ifPresent(_ -> body.put("frozenCopy", true));
     Membership membership = principal.membership();
     body.put("separation", AccessSettingsRoutes.separationName(membership.separated()));
     principal.owner().team().ifPresent(it -> body.put("team", it));

@@ -6,6 +6,7 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.Paging;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunCredentialMask;
 import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.ApiKey;
 import io.signalbox.protocol.access.CredentialStore;
@@ -20,12 +21,15 @@ import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.view.Views;
+import io.signalbox.text.credential.CredentialMasker;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lists the unsafe states of a tenant to its administrators.
@@ -37,7 +41,9 @@ public record UnsafeStateRoutes(
     PersonDirectory people,
     Supplier<List<UnsafeState>> ofNode,
     CopyFreeze copyFreeze) {
+  private static final Logger log = LoggerFactory.getLogger(UnsafeStateRoutes.class);
   private static final int PAGE_SIZE = 200;
+  private static final int MAX_ARGUMENTS_LENGTH = 200;
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
@@ -86,18 +92,60 @@ public record UnsafeStateRoutes(
       states.add(UnsafeState.of("schedule_of_offboarded_person", problem, remedy, schedules));
     }
     if (call.caller().operator()) {
-      copyFreeze.copy().map(UnsafeStateRoutes::describe).ifPresent(states::addFirst);
+      copyFreeze.copy().map(it -> describe(call, it)).ifPresent(states::addFirst);
       states.addAll(ofNode.get());
     }
     return ApiResponse.ok(Map.of("items", states));
   }
 
-  private static UnsafeState describe(CopyFreeze.Copy copy) {
+  private UnsafeState describe(ApiCall call, CopyFreeze.Copy copy) {
     CopyFreeze.PendingWork work = copy.store().findPendingWork();
+    List<String> items = new ArrayList<>();
+    List<String> later = new ArrayList<>();
+    for (CopyFreeze.PendingRun run : work.runs()) {
+      try {
+        var steps =
+            copyFreeze.findNextSteps(run.id()).stream().map(it -> describe(call, run, it)).toList();
+        if (steps.isEmpty()) {
+          later.add("Later: " + run.name() + ", " + run.status());
+        } else {
+          items.add("At once: " + run.name() + " " + String.join(", and ", steps));
+        }
+      } catch (RuntimeException e) {
+        log.warn("Could not find what a release would make run {} do.", run.id(), e);
+        items.add("Perhaps at once: " + run.name() + ", which could not be read");
+      }
+    }
+    work.due().forEach(it -> items.add("At once: " + it));
+    work.schedules().forEach(it -> items.add("When due: " + it));
+    items.addAll(later);
     String detail =
-        copy.describe() + (work.items().isEmpty() ? "" : " A release would send this work.");
-    return new UnsafeState(
-        "database_copy", detail, CopyFreeze.REMEDY, work.items(), work.omitted());
+        copy.describe()
+            + (items.isEmpty()
+                ? ""
+                : " The list says when a release would send each item. Those marked \"Later\" go on waiting.");
+    return new UnsafeState("database_copy", detail, CopyFreeze.REMEDY, items, work.omitted());
+  }
+
+  /** An operator sees the runs of all tenants here, but only the content that it may read. */
+  private static String describe(
+      ApiCall call, CopyFreeze.PendingRun run, CopyFreeze.NextStep step) {
+    boolean mayRead =
+        run.id().tenant().equals(call.tenant())
+            && call.caller().rights().allowsIn(step.namespace(), "run:read")
+            && call.visibility().accessTo(step.owner()).allows(AccessLevel.READ)
+            && !RunCredentialMask.appliesTo(call);
+    if (!mayRead || step.arguments().isEmpty()) {
+      return step.action();
+    }
+    call.noteReading(step.owner(), "run", run.id().id());
+    String text = CredentialMasker.mask(step.arguments().get()).toString();
+    boolean isLong = text.codePointCount(0, text.length()) > MAX_ARGUMENTS_LENGTH;
+    return step.action()
+        + " with "
+        + (isLong
+            ? text.substring(0, text.offsetByCodePoints(0, MAX_ARGUMENTS_LENGTH)) + "..."
+            : text);
   }
 
   private List<String> findSchedulesOfLeavers(ApiCall call) {

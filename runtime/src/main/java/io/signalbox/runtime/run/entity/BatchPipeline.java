@@ -20,6 +20,7 @@ import io.signalbox.runtime.run.effect.RunEffectDeriver;
 import io.signalbox.runtime.run.entity.BatchProcessor.DecidedBatch;
 import io.signalbox.runtime.run.entity.BatchProcessor.PendingInput;
 import io.signalbox.runtime.run.entity.RunEntity.PersistedRun;
+import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.RunEffect;
@@ -413,8 +414,9 @@ final class BatchPipeline {
     entity.effectRepeater.repeatIfRecovered(rules, persisted.state());
     entity.responder.replyToBatch(replies, before.state(), events, persisted.state());
 
-    entity.effectRepeater.pollForThaw(rules, persisted.state());
-    DueTimes.nextDueTime(persisted.state()).ifPresent(entity.wakeUpTimer::wakeAt);
+    RunState state = FreezeRules.pauseIfCopy(rules, persisted.state());
+    entity.effectRepeater.pollForThaw(rules, state);
+    DueTimes.nextDueTime(state).ifPresent(entity.wakeUpTimer::wakeAt);
     if (!events.isEmpty() && !RunActivity.isActive(persisted.state()) && entity.queue.isEmpty()) {
       // The run has ended. A later reader recovers it from its journal.
       entity.blobCache.clear();

@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.entity;
 
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -76,7 +77,12 @@ final class RunEntityComponents {
     this.dispatcher = new EffectDispatcher(run, dependencies, context, timers, unjournalled);
     int maxListed = dependencies.interpreter().bounds().limits().maxListedItems();
     this.responder =
-        new RunResponder(run, dispatcher, dependencies.settings().maxWaiters(), maxListed);
+        new RunResponder(
+            run,
+            dispatcher,
+            dependencies.settings().maxWaiters(),
+            maxListed,
+            CopyFreeze.of(context.getSystem()));
     EntityEncryption cipher = new EntityEncryption(system, persistenceId);
     this.cipher = cipher;
     ActorRef<RunCommand> self = context.getSelf();

@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.entity;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunReply;
@@ -33,12 +34,15 @@ final class RunResponder {
   private final EffectDispatcher dispatcher;
   private final int maxWaiters;
   private final int listed;
+  private final CopyFreeze copyFreeze;
   private final List<ActorRef<RunReply>> waiters = new ArrayList<>();
   private final List<RunCommand.Follow> followers = new ArrayList<>();
   private final Set<ActorRef<RunReply>> awaitingRead = new HashSet<>();
   private Optional<ActorRef<RunReply>> deferredStarter = Optional.empty();
 
-  RunResponder(RunId run, EffectDispatcher dispatcher, int maxWaiters, int listed) {
+  RunResponder(
+      RunId run, EffectDispatcher dispatcher, int maxWaiters, int listed, CopyFreeze copyFreeze) {
+    this.copyFreeze = copyFreeze;
     this.run = run;
     this.dispatcher = dispatcher;
     this.maxWaiters = maxWaiters;
@@ -57,7 +61,8 @@ final class RunResponder {
     if (state.begun().isEmpty()) {
       return new RunReply.Refused(notFound(run.id()));
     }
-    return new RunReply.Is(dispatcher.visibleView(RunViews.view(run, state, listed)));
+    RunState shown = copyFreeze.freeze().map(state::pausedBy).orElse(state);
+    return new RunReply.Is(dispatcher.visibleView(RunViews.view(run, shown, listed)));
   }
 
   static Refusal notFound(String run) {

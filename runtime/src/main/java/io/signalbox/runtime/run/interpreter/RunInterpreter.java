@@ -171,6 +171,11 @@ public record RunInterpreter(
     List<RunEvent> events = context.events();
     context.actions().add(events, context.now());
     return new Decision(
-        events, context.bytes(), context.state(), Optional.empty(), !finished, context.jobAnswer());
+        events,
+        context.bytes(),
+        context.journalledState(),
+        Optional.empty(),
+        !finished,
+        context.jobAnswer());
   }
 }

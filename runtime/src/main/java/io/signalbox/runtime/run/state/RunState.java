@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -236,6 +237,14 @@ public record RunState(
   }
 
   // The run as a whole
+
+  /** Returns a running run as if it were frozen, although its journal does not say so. */
+  public RunState pausedBy(Freeze freeze) {
+    return phase() instanceof RunPhase.Running
+        ? withPhase(
+            new RunPhase.Frozen(freeze.rule(), freeze.scope(), freeze.reason(), Optional.empty()))
+        : this;
+  }
 
   RunState withPhase(RunPhase next) {
     return new RunState(

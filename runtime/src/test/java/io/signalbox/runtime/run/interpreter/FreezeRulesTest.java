@@ -7,6 +7,7 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.connection.TenantConnections;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.quota.TenantLimits;
@@ -26,8 +27,10 @@ import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.RunViews;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,6 +77,41 @@ class FreezeRulesTest {
     curbed(play, TenantLimits.NONE).pass(Duration.ofSeconds(1));
     assertThat(play.sent()).hasSize(1);
     assertThat(play.facts()).filteredOn(RunEvent.RunThawed.class::isInstance).hasSize(1);
+  }
+
+  @Test
+  void aReleasedCopySendsTheKeysOfItsOriginal() {
+    List<List<String>> keys = new ArrayList<>();
+    var copy =
+        new Freeze(CopyFreeze.FREEZE_ID, Freeze.EVERYTHING, "", "copy", "system", Instant.EPOCH);
+    for (var limits : List.of(TenantLimits.NONE, new TenantLimits(List.of(), List.of(copy)))) {
+      RunSimulator play =
+          play("- pause: {wait: PT45S}\n" + TOOL + "\n- again: {call: tool, with: {tool: pay}}")
+              .start("{}");
+      curbed(play, limits).crash().pass(Duration.ofMinutes(1));
+      assertThat(play.sent()).hasSize(limits.freezes().isEmpty() ? 1 : 0);
+      curbed(play, TenantLimits.NONE).pass(Duration.ofSeconds(1));
+      play.succeed(play.lastSent().key(), 1, "{}");
+      keys.add(play.sent().stream().map(it -> it.key()).toList());
+    }
+    assertThat(keys.getLast()).hasSize(2).isEqualTo(keys.getFirst());
+  }
+
+  @Test
+  void aCallThatIsApprovedOnACopyWaitsWithoutAnEventAndSurvivesARestart() {
+    RunSimulator play =
+        RunSimulator.of(TOOL).tool("pay", OnUnknownOutcome.ASK, "role:officer").start("{}");
+    String approval = play.view().awaited("approval").findFirst().orElseThrow();
+    var copy =
+        new Freeze(CopyFreeze.FREEZE_ID, Freeze.EVERYTHING, "", "copy", "system", Instant.EPOCH);
+    curbed(play, new TenantLimits(List.of(), List.of(copy)))
+        .decide(approval, "approve", "user:olga", "officer")
+        .crash();
+    assertThat(play.sent()).isEmpty();
+    assertThat(play.facts().getLast()).isInstanceOf(RunEvent.ApprovalDecided.class);
+    assertThat(RunViews.nextWakeUp(play.state, Instant.EPOCH, Duration.ofMinutes(1))).isPresent();
+    curbed(play, TenantLimits.NONE).pass(Duration.ofSeconds(1));
+    assertThat(play.sent()).hasSize(1);
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.blob.JsonMemoryEstimator;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.local.LocalCallFacts;
 import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.Outcome;
@@ -50,6 +51,7 @@ public final class DecisionContext {
   private final JsonMemoryEstimator weight = new JsonMemoryEstimator();
   private final RunPhase initialPhase;
   private RunState state;
+  private Optional<RunState> unpaused = Optional.empty();
   private long bytes;
   private Optional<JobAnswer> jobAnswer = Optional.empty();
 
@@ -106,6 +108,17 @@ public final class DecisionContext {
     return state;
   }
 
+  /** Freezes the run for the rest of this decision, without an event. */
+  void pause(Freeze freeze) {
+    unpaused = Optional.of(journalledState());
+    state = state.pausedBy(freeze);
+  }
+
+  /** Returns the state that the events alone produce, which a {@link #pause} does not change. */
+  public RunState journalledState() {
+    return unpaused.orElse(state);
+  }
+
   /** Returns the earlier actions that the batch knows, and its claims. */
   public ActionLedger actions() {
     return actions;
@@ -146,6 +159,7 @@ public final class DecisionContext {
   public void record(RunEvent event) {
     CallTimeline.callId(event).map(state.live()::get).ifPresent(it -> it.callState().check(event));
     state = state.after(event, now);
+    unpaused = unpaused.map(it -> it.after(event, now));
     events.add(event);
     bytes = weight.add(event);
   }

@@ -30,6 +30,10 @@ public final class FreezeRules {
 
   /** Freezes or thaws the run according to the current freezes. */
   public static void applyFreezes(DecisionContext context) {
+    if (context.state().phase() instanceof RunPhase.Running) {
+      // Events would shift the numbers of later tasks, and so the keys that the original has sent.
+      findCopyFreeze(context.rules()).ifPresent(context::pause);
+    }
     RunState state = context.state();
     Optional<Freeze> freeze = state.begun().flatMap(_ -> findFreeze(context));
     if (state.phase() instanceof RunPhase.Running && freeze.isPresent()) {
@@ -39,6 +43,15 @@ public final class FreezeRules {
       context.record(new RunEvent.RunThawed(frozen.rule(), frozen.since()));
       context.scheduleAll();
     }
+  }
+
+  /** Returns the state, frozen if the database is a copy. No event records that freeze. */
+  public static RunState pauseIfCopy(TenantRules rules, RunState state) {
+    return findCopyFreeze(rules).map(state::pausedBy).orElse(state);
+  }
+
+  private static Optional<Freeze> findCopyFreeze(TenantRules rules) {
+    return rules.limits().freezes().stream().filter(Freeze::isOfCopy).findFirst();
   }
 
   /** Returns the freeze that holds the whole run, which may also wait for its adoption. */
