@@ -52,8 +52,8 @@ do:
             set:
               row: ${ .rows[0] }
               checks:
-                - name: The repository is listed
-                  detail: Add it to team.yaml, or its data class is unknown.
+                - name: Find the repository in team.yaml
+                  detail: ${ "\($workflow.input | "\(.owner)/\(.repo)") is not listed. Add it to team.yaml, or its data class is unknown." }
                   status: ${ if .rows != [] then "passed" elif $workflow.input.allowUnlisted or $context.Settings.checks[0].status == "failed" then "warning" else "failed" end }
       catch: { do: [{ report: { call: unavailable, with: { detail: '${ $error.detail }' } } }] }
       # Without a team.yaml, the review uses the sample's project and channel.

@@ -584,11 +584,12 @@ class SafeDefaultsJourney {
             .formatted(asks("role:admin", ""), shop.url()));
     String running = ann.start(team, "");
     admin.keyFor(id("nobody"), "");
+    admin.keyFor("user:officer-" + team, "compliance-officer");
     assertThat(cli.run("server", "status").expect(0)).contains("The safe defaults are off");
 
     assertThat(cli.run("server", "defaults", "0.7", "--dry-run").expect(0))
         .contains("tool " + team + "-copy:", "workflow journey/" + team + ":", id("nobody"))
-        .doesNotContain("tool " + team + "-pay:");
+        .doesNotContain("tool " + team + "-pay:", "user:officer-" + team);
     assertThat(admin.get("/v1/access-settings").json()).isEqualTo(before);
     assertThat(cli.run("server", "defaults", "0.7", "--yes").expect(0)).contains("are on");
     assertThat(cli.run("server", "status").expect(0)).doesNotContain("The safe defaults are off");

@@ -1,5 +1,7 @@
 package io.signalbox.cli.demo;
 
+import static java.util.stream.Collectors.joining;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.AnsiStyle;
@@ -47,6 +49,8 @@ public final class DemoCommand implements Callable<Integer> {
       return approve ? DemoDecision.APPROVE : reject ? DemoDecision.REJECT : DemoDecision.ASK;
     }
   }
+
+  private static final int OFFICER_NEEDED = 3;
 
   @ArgGroup private DecisionOptions decisionOptions = new DecisionOptions();
 
@@ -101,7 +105,7 @@ public final class DemoCommand implements Callable<Integer> {
       description = "Let this model read the masked change, such as ollama/qwen3.")
   private Optional<String> model = Optional.empty();
 
-  @Option(names = "--exit-code", description = "Exit with 1 if an officer must decide your change.")
+  @Option(names = "--exit-code", description = "Exit with 3 if an officer must decide your change.")
   private boolean exitCode;
 
   @Option(names = "--journal", description = "Also print the run's journal.")
@@ -152,7 +156,7 @@ public final class DemoCommand implements Callable<Integer> {
               scenario.reviewChange(admin, change.get(), sarif, decisionOptions.decision());
           addOmissions(review, change.get());
           int status = printResult(console, review, cleanup);
-          return exitCode && review.path("needsOfficer").asBoolean() ? 1 : status;
+          return exitCode && review.path("needsOfficer").asBoolean() ? OFFICER_NEEDED : status;
         }
         String keyFile = workspace.dataDirectory().resolve("admin.key").toString();
         console.out().println("Console: ", server.url(), ", with the key in ", keyFile);
@@ -166,11 +170,25 @@ public final class DemoCommand implements Callable<Integer> {
   }
 
   private void addOmissions(ObjectNode report, LocalChange change) {
-    String team = teamFile.map(it -> " --team " + LocalChange.quote(it)).orElse("");
     var leftOut = report.withArrayProperty("leftOut");
     change
         .omissions()
-        .forEach(it -> leftOut.add(it.description() + ", run: " + it.command() + team));
+        .forEach(it -> leftOut.add(it.description() + ", run: " + it.command() + keptOptions()));
+  }
+
+  /** Returns the options for an advised command. The database's URL may hold a password. */
+  String keptOptions() {
+    List<String> words = new ArrayList<>();
+    sarifFiles.forEach(it -> words.add("--sarif " + LocalChange.quote(it)));
+    teamFile.ifPresent(it -> words.add("--team " + LocalChange.quote(it)));
+    model.ifPresent(it -> words.add("--model " + LocalChange.quote(it)));
+    words.add(port == 0 ? "" : "--port " + port);
+    words.add(decisionOptions.approve ? "--approve" : decisionOptions.reject ? "--reject" : "");
+    words.add(exitCode ? "--exit-code" : "");
+    words.add(json ? "--json" : "");
+    words.add(journal ? "--journal" : "");
+    words.add(keep ? "--keep" : "");
+    return words.stream().filter(it -> !it.isEmpty()).map(" "::concat).collect(joining());
   }
 
   private Optional<LocalChange> readChange() throws CliException {
@@ -214,7 +232,7 @@ public final class DemoCommand implements Callable<Integer> {
       console.success("Every effect happened exactly once, although the server was killed twice.");
       console.out().println();
       ReviewReportPrinter.printReviewer(report, console.out());
-      var command = AnsiStyle.BOLD.apply("./signalbox demo --repo PATH");
+      var command = AnsiStyle.BOLD.apply(LocalChange.launcher() + " demo --repo PATH");
       String alternative = ", or see every step with --journal.";
       console.out().println("Review your own last commit with ", command, alternative);
     }

@@ -1,6 +1,7 @@
 package io.signalbox.cli.demo;
 
 import io.signalbox.cli.CliException;
+import io.signalbox.cli.ConnectionOptions;
 import io.signalbox.cli.InputReader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -111,7 +112,8 @@ record LocalChange(String title, String diff, Optional<String> history, List<Omi
                 count(earlier, "earlier commit"),
                 earlier == 1 ? "was" : "were",
                 earlier == 1 ? "it" : hasBase ? "them" : "the latest ones");
-    String command = "./signalbox demo --repo %s --range %s".formatted(quote(path), quote(range));
+    String command =
+        "%s demo --repo %s --range %s".formatted(launcher(), quote(path), quote(range));
     return Optional.of(new Omission(description, command));
   }
 
@@ -161,7 +163,15 @@ record LocalChange(String title, String diff, Optional<String> history, List<Omi
             description,
             (hasUntracked ? program + " add --intent-to-add :/ && " : "")
                 + program
-                + " diff-index -p -M HEAD -- | ./signalbox demo --diff -"));
+                + " diff-index -p -M HEAD -- | %s demo --diff -".formatted(launcher())));
+  }
+
+  /** Returns the word that starts the launcher from the current folder. */
+  static String launcher() {
+    Path home = ConnectionOptions.home().toAbsolutePath().normalize();
+    return home.equals(Path.of("").toAbsolutePath())
+        ? "./signalbox"
+        : quote(home.resolve("signalbox"));
   }
 
   private static String count(long number, String noun) {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 class LocalChangeTest {
   private static final String PLAIN = "--- a/x.py\n+++ b/x.py\n@@ -1 +1 @@\n-a\n+b\n";
@@ -64,6 +65,13 @@ class LocalChangeTest {
     assertThat(omissions(repo, "HEAD")).contains("3 paths", "--intent-to-add", "--diff -");
     assertThat(repo.resolve("ran")).doesNotExist();
     assertThat(repo.resolve(".git/index")).hasBinaryContent(index);
+  }
+
+  @Test
+  void anAdvisedCommandKeepsTheOptionsExceptTheChangeAndTheDatabase() {
+    String[] options = {"--repo=.", "--sarif=my scan", "--exit-code", "--db-url=secret"};
+    assertThat(CommandLine.populateCommand(new DemoCommand(), options).keptOptions())
+        .isEqualTo(" --sarif 'my scan' --exit-code");
   }
 
   private static String omissions(Path repo, String range) throws Exception {

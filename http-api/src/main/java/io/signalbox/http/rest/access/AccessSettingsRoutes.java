@@ -172,8 +172,12 @@ public record AccessSettingsRoutes(ModuleClients modules, AuditArchive audit, In
       var accesses = byActor.getOrDefault(key.principal(), List.of()).stream();
       var lost = accesses.filter(it -> allows(now, it, owners) && !allows(then, it, owners));
       List<String> losses = lost.map(AccessSettingsRoutes::describe).distinct().toList();
+      // Deciding an approval needs only the role that it names, and no permission.
+      boolean isApprover =
+          key.principal().startsWith(Owner.PERSON_PREFIX) && !key.roles().isEmpty();
       boolean losesAll =
           takesStep
+              && !isApprover
               && before.appliesMemberDefault(now.roles())
               && after.rights(then.roles()).simplified().isEmpty();
       if (!losses.isEmpty() || losesAll) {

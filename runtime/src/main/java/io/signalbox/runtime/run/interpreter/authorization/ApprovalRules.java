@@ -62,7 +62,7 @@ public final class ApprovalRules {
                 it -> Owner.isSame(it, approval.requestedBy()) || Owner.isAmong(it, barred))) {
       return notAllowed(
           principal.id()
-              + " is excluded from deciding on this request. That always applies to a person who caused the run with an event, a schedule or a service's key, and to a key that acts for them. Ask another approver.",
+              + " is excluded from deciding on this request. That applies to the people whom the request excludes, such as the authors of a change, to whoever caused the run, and to keys that act for them. Ask another approver.",
           "approval-four-eyes");
     }
     if (approval.quorum() > 1 && principal.membership().keyIssuer().isPresent()) {
