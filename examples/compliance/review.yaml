@@ -18,7 +18,10 @@ do:
         - recall: { call: readRecord }
         - announce: { call: announceReview }
         - merged: { if: '${ $context.pr.state == "merged" }', call: reportMerge }
-        - stop: { if: '${ $context.standing | IN("success", "failure") and ($context.record.hasSecrets | not) }', set: '${ $context.outcome }', then: exit }
+        - stop:
+            if: ${ $context.standing | IN("success", "failure") and ($context.record.asksAboutSecrets | not) }
+            set: '${ $context.outcome + { unresolved: $context.record.hasSecrets } }'
+            then: exit
         # A draft or a closed pull request has its outcome already. It goes on only because a secret must be revoked.
         - scan: { call: scanChanges }
         - read: { if: '${ $context.outcome == null }', call: askReviewer }
@@ -28,6 +31,8 @@ do:
         - ticket: { if: '${ $context.repository.jira_project != null }', call: openTicket }
         - tell: { if: '${ $context.repository | .slack_channel != null and (.notify | length == 0) }', call: tellOfficers }
         - decide: { call: awaitDecision }
+        - vet: { if: '${ .by != null }', call: vetDecider }
+        - askAgain: { switch: [{ byAuthor: { when: '${ .excluded != null }', then: decide } }] }
         - remember: { call: rememberDecision }
       catch:
         do:
@@ -188,12 +193,15 @@ use:
       export: { as: '${ ($context | del(.appeal, .statusMissing, .assessment.report)) + . }' }
 
     # The gateway keeps a record of each pull request, with its findings and its ticket. It outlasts pushes and runs.
+    # A rejected secret comes up with the next version, or as soon as the pull request is no longer open.
     readRecord:
       call: read
       with: { tool: github.get-review-record, arguments: '${ $context.pr | { subject } }' }
       export:
         as: >-
-          ${ $context + { record: { open, merged, rejections, hasSecrets: any(.findings[]?; .secret and .state == "open") },
+          ${ [.findings[]? | select(.secret and .state != "accepted").state] as $states
+           | $context + { record: { open, merged, rejections, hasSecrets: ($states != []),
+                                    asksAboutSecrets: any($states[]; . == "open" or $context.pr.state != "open") },
                           ticket: (if $context.repository.jira_project then $context.ticket // .ticket else null end) } }
 
     updateRecord:
@@ -365,6 +373,7 @@ use:
             export:
               as: >-
                 ${ ($context.settings.people | with_entries(.key |= ascii_downcase)) as $people | $context + {
+                     logins: [.authors[] | ascii_downcase],
                      authors: ([.authors[] | $people[ascii_downcase] // (., ascii_downcase) | "user:" + ltrimstr("user:")] | unique),
                      lines: ($context.assessment.details | .requests + .findings + .leftOut + .accepted),
                      risk: ($context.assessment.report.risk | "\(if . == "none" then "no" else . end) risk"),
@@ -479,7 +488,21 @@ use:
       try: [{ check: { call: requireCurrent } }]
       catch: { exceptWhen: '${ $error.type == "https://example.com/errors/outdated" }' }
 
-    # A decision about secrets alone sets no status, and only an approval closes their ticket.
+    # `people` may have named the decider as an author since the request was made. Their answer then does not count.
+    vetDecider:
+      try: [{ readTeam: { run: { workflow: { namespace: compliance, name: team, version: latest, input: {} } } } }]
+      catch: { when: '${ $error.code == "workflow_not_found" }' }
+      output:
+        as: >-
+          ${ (.people // {} | with_entries(.key |= ascii_downcase)) as $people
+           | ([$people[$context.logins[]] // empty | "user:" + ltrimstr("user:")] - $context.authors) as $excluded
+           | if any($excluded[]; ascii_downcase == ($input.by | ascii_downcase)) then { $excluded, by: $input.by } else $input end }
+      export:
+        as: >-
+          ${ $context + if .excluded then { authors: ($context.authors + .excluded),
+               problems: ($context.problems + ["The answer of \(.by) does not count, because they are an author."]) } else {} end }
+
+    # A decision about secrets alone sets no status. Only an approval closes a ticket with a secret.
     rememberDecision:
       call: write
       with: { tool: github.set-decision, arguments: '${ $context.assessment.question + . }' }
@@ -488,7 +511,7 @@ use:
           ${ $input | (.decision == "approve") as $approved
            | (if .by then "\(if $approved then "Approved" else "Rejected" end) by \(.by | ltrimstr("user:"))" else "Expired without a decision" end) as $verdict
            | if $context.outcome then . + $context.outcome + { unresolved: ($approved | not), description: "\($context.outcome.description). Its secrets: \($verdict)" }
-             else . + { decided: true, state: (if $approved then "success" else "failure" end),
+             else . + { decided: true, unresolved: ($context.assessment.hasSecrets and ($approved | not)), state: (if $approved then "success" else "failure" end),
                         description: "\($verdict), \($context.ticket.key // "no ticket"); \($context.assessment.reading)" } end }
 
     # ---- Recording the outcome

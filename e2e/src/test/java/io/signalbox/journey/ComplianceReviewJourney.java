@@ -269,7 +269,7 @@ class ComplianceReviewJourney extends ComplianceReviewFixture {
     assertThat(effects("jira.issue")).hasSize(1);
     assertThat(effects("jira.transition"))
         .map(it -> it.path("to").asText())
-        .containsExactly("Done", "To Do", "Done");
+        .containsExactly("Done");
   }
 
   @Test

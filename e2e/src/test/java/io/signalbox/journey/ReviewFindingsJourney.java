@@ -90,6 +90,25 @@ class ReviewFindingsJourney extends ComplianceReviewFixture {
   }
 
   @Test
+  void anAuthorWhoIsMappedLaterDecidesNothingAndARejectedSecretStaysOpen() throws Exception {
+    String run = deliver(commit(1, SECRET));
+    String first = approvalOf(run);
+    deploySettings("people: {Dana-Diaz: 'user:dana@example.com'}");
+    Client author = admin.keyFor("user:dana@example.com", "compliance-officer");
+    author.post("/v1/approvals/" + first + "/decisions", "{decision: approve}").expect(200);
+    String second = approvalAfter(run, first);
+    author.post("/v1/approvals/" + second + "/decisions", "{decision: approve}").expect(403);
+    decide(second, "reject");
+    assertThat(decisionOf(run)).isEqualTo("reject");
+    assertThat(effects("jira.transition")).isEmpty();
+
+    String closing = deliver(sandbox.change("closed", Map.of()));
+    decide(approvalOf(closing), "approve");
+    assertThat(decisionOf(closing)).isEqualTo("closed");
+    assertThat(effects("jira.transition")).singleElement().asString().contains("Done");
+  }
+
+  @Test
   void aStackedPullRequestGetsTheStatusOfItsStackForItsOwnChangesOnly() throws Exception {
     JsonNode opened = sandbox.open(Map.of("diff", README, "base", "lower"));
     String sha = opened.at("/pull_request/head/sha").asText();

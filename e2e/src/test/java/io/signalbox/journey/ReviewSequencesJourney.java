@@ -262,9 +262,10 @@ class ReviewSequencesJourney {
                 .map(it -> moves.getOrDefault(it.path("key").asText(), "To Do"))
                 .toList();
         boolean staysOpen =
-            !asked.isEmpty()
-                && !isAboutMerge(asked.getLast())
-                && hasStatus(asked.getLast(), "rejected");
+            asked.reversed().stream()
+                .filter(it -> names(it, "(?i)revoke") && hasStatus(it, "approved|rejected"))
+                .limit(1)
+                .anyMatch(it -> hasStatus(it, "rejected"));
         if (!own.isEmpty() && !own.equals(List.of(staysOpen ? "To Do" : "Done"))) {
           found.add("#" + pull.number() + " has the tickets " + own);
         }
@@ -317,6 +318,12 @@ class ReviewSequencesJourney {
         && !hasStatus(secrets.getLast(), "approved|rejected")
         && secrets.stream().noneMatch(it -> isAboutMerge(it) && hasStatus(it, "rejected"))) {
       found.add("#" + pull.number() + " has a secret that no person has closed");
+    }
+    if (!pull.open()
+        && !secrets.isEmpty()
+        && isAboutMerge(secrets.getLast())
+        && !hasStatus(secrets.getLast(), "approved")) {
+      found.add("#" + pull.number() + " was closed without a request about its secret");
     }
     // A second pull request has its own history and decisions, which may concern the same commit.
     if (sequence.pulls.size() > 1) {

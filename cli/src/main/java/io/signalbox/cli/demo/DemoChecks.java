@@ -38,7 +38,11 @@ final class DemoChecks {
       }
     }
     List<String> violations = new ArrayList<>();
-    EXPECTED_EFFECTS.forEach(
+    var expected = new LinkedHashMap<>(EXPECTED_EFFECTS);
+    if (decision == DemoDecision.REJECT) {
+      expected.put("jira.transition", 0); // The sample's secret keeps its ticket open.
+    }
+    expected.forEach(
         (kind, expectedCount) -> {
           int actualCount = counts.getOrDefault(kind, 0);
           if (actualCount != expectedCount) {

@@ -40,6 +40,7 @@ class DemoChecksTest {
     assertThat(
             DemoChecks.checkEffects(received(ONCE.subList(0, 7), "success"), DemoDecision.REJECT))
         .containsExactlyInAnyOrder(
+            "jira.transition happened 1 times instead of 0.",
             "slack.update happened 0 times instead of 1.",
             "The commit status is success instead of failure.");
   }
