@@ -45,7 +45,7 @@ final class UpgradeCommand extends ServerCommand {
     List<String> older = DisplayFormat.texts(upgrade.path("olderNodes"));
     String nextStep =
         older.isEmpty() ? "Run" : "Upgrade " + String.join(", ", older) + ", and then run";
-    return "The upgrade is not finalized, so the cluster still writes format level %d and can be rolled back. %s `signalbox server upgrade finalize` to move to level %d."
+    return "The upgrade is not finalized, so the cluster still writes format level %d and can be rolled back. %s `signalbox upgrade finalize` to move to level %d."
         .formatted(level, nextStep, upgrade.path("newestLevel").asInt());
   }
 
