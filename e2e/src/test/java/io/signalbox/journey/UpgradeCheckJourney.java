@@ -112,6 +112,8 @@ class UpgradeCheckJourney {
     try (GatewayNode gateway = LiveGateway.start(data, LiveGateway.address(DATABASE), "")) {
       gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
       Client admin = new Client(gateway.address(), LiveGateway.key(data));
+      // A frozen copy stops all requests of its process, in which the CLI runs too.
+      admin.send("DELETE", "/v1/freezes/database-copy", "").expect(204);
       CliSession cli = CliSession.of(admin, data.resolve("cli"));
 
       assertThat(cli.run("server", "status").expect(0)).contains(list);
