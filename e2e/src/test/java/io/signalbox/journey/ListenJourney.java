@@ -108,7 +108,8 @@ class ListenJourney {
                md5(i::text), s.filter
           from subscription s, generate_series(1, 100000) i where s.run = 'needle'
         """);
-    long scans = number("select seq_scan from pg_stat_user_tables where relname = 'subscription'");
+    String scanned = "select seq_tup_read from pg_stat_user_tables where relname = 'subscription'";
+    long rows = number(scanned);
     long looks = number("select idx_scan from pg_stat_user_tables where relname = 'subscription'");
     for (int i = 0; i < 20; i++) {
       publisher.publish("dull-" + i, "hay", "{straw: dull}");
@@ -119,9 +120,9 @@ class ListenJourney {
         "the index is used",
         () -> number("select idx_scan from pg_stat_user_tables where relname = 'subscription'"),
         seen -> seen >= looks + 40);
-    // Other connections report earlier scans late. A scan for each event would add at least 20.
-    assertThat(number("select seq_scan from pg_stat_user_tables where relname = 'subscription'"))
-        .isLessThan(scans + 10);
+    // Other connections report earlier scans late, but those read few rows. A scan for each event
+    // would read the full table at least 20 times.
+    assertThat(number(scanned)).isLessThan(rows + 10 * 100_000);
     change("delete from subscription where run like 'straw-%'");
   }
 
