@@ -177,8 +177,10 @@ class ModelFaultsJourney {
         .doesNotContain("half")
         .endsWith("data: [DONE]\n\n");
     JsonNode run = client.run(reply.header("Signalbox-Run"));
-    assertThat(run.at("/output/signalbox/tried").findValuesAsText("model"))
-        .containsExactly(model, "openai/m");
+    var tried = run.at("/output/signalbox/tried").findValuesAsText("model");
+    // A request is sent once more if the reset happens to strike a reused connection.
+    assertThat(tried).hasSizeBetween(2, model.equals("bad/reset") ? 3 : 2).endsWith("openai/m");
+    assertThat(tried.subList(0, tried.size() - 1)).containsOnly(model);
     int cents = run.at("/usage/costMicros").asInt() / 10_000 - 100;
     assertThat(cents).isBetween(least, most);
 
@@ -410,7 +412,8 @@ class ModelFaultsJourney {
                 it -> it.status() == 200)
             .header("Signalbox-Run");
 
-    assertThat(client.get("/v1/model-calls?run=" + call).json().findValuesAsText("status"))
-        .containsExactly("200", "503");
+    // If the dropped connection was a reused one, the first API got the request twice.
+    var calls = client.get("/v1/model-calls?run=" + call).json().findValuesAsText("status");
+    assertThat(String.join(" ", calls)).isIn("200 503", "200 503 503");
   }
 }
