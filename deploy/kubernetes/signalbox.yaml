@@ -8,7 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: signalbox
     app.kubernetes.io/instance: signalbox
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   podSelector:
@@ -37,7 +37,7 @@ metadata:
   labels:
     app.kubernetes.io/name: signalbox
     app.kubernetes.io/instance: signalbox
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   maxUnavailable: 1
@@ -55,7 +55,7 @@ metadata:
   labels:
     app.kubernetes.io/name: signalbox
     app.kubernetes.io/instance: signalbox
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
 ---
 # Source: signalbox/templates/access.yaml
@@ -67,7 +67,7 @@ metadata:
   labels:
     app.kubernetes.io/name: signalbox
     app.kubernetes.io/instance: signalbox
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
 rules:
   - apiGroups: [""]
@@ -85,7 +85,7 @@ metadata:
   labels:
     app.kubernetes.io/name: signalbox
     app.kubernetes.io/instance: signalbox
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: signalbox }
 subjects:
@@ -100,7 +100,7 @@ metadata:
   labels:
     app.kubernetes.io/name: signalbox
     app.kubernetes.io/instance: signalbox
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   type: ClusterIP
@@ -120,7 +120,7 @@ metadata:
   labels:
     app.kubernetes.io/name: signalbox
     app.kubernetes.io/instance: signalbox
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
     signalbox.io/scrape: "true"
 spec:
@@ -140,7 +140,7 @@ metadata:
   labels:
     app.kubernetes.io/name: signalbox
     app.kubernetes.io/instance: signalbox
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/component: node
 spec:
@@ -161,7 +161,7 @@ spec:
       labels:
         app.kubernetes.io/name: signalbox
         app.kubernetes.io/instance: signalbox
-        app.kubernetes.io/version: "0.6.0"
+        app.kubernetes.io/version: "0.7.0"
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/component: node
         signalbox.io/api: "true"
@@ -201,7 +201,7 @@ spec:
               app.kubernetes.io/component: node
       containers:
         - name: signalbox
-          image: "signalbox:0.6.0"
+          image: "signalbox:0.7.0"
           imagePullPolicy: IfNotPresent
           ports:
             - { name: http, containerPort: 8080 }
