@@ -186,6 +186,27 @@ class AgentMessagesJourney implements HandoffScenarios {
   }
 
   @Test
+  void aCrewContinuesTheSessionOfItsCallersWorkflow() throws Exception {
+    crews.agent("archivist", "script: [{reply: 'entry {{turn}}'}]");
+    crews.agent(
+        "clerk",
+        "messages: [archivist]\nmessageSessions: {archivist: log}\nscript: [%s, {reply: '{{result}}'}]"
+            .formatted(sends("ask", "archivist", "fact")));
+    client.deploy("file", "do: [{a: {call: agent, with: {agent: clerk, message: go}}}]");
+    crews.put(
+        "crews/file", "{members: [clerk], tasks: [{name: t, member: clerk, description: Do}]}");
+    Client other = client.keyFor("user:otto", "");
+
+    assertThat(crews.result(client.start("file", "")).toString()).contains("entry 1");
+    assertThat(crews.result(crews.start("file", "go")).toString()).contains("entry 2");
+
+    // The other caller gets a session of its own, from the workflow and from the crew.
+    assertThat(crews.result(other.start("file", "")).toString()).contains("entry 1");
+    assertThat(crews.result(new Crews(other).start("file", "go")).toString()).contains("entry 2");
+    assertThat(crews.result(client.start("file", "")).toString()).contains("entry 3");
+  }
+
+  @Test
   void aRetryDeliversARefusedMessageOnceWhetherOrNotItsSenderRepeatsIt() throws Exception {
     crews.agent("keeper", "script: [{reply: noted}]");
     String workflow =

@@ -41,7 +41,7 @@ import java.util.stream.Stream;
  * @param memory the earlier turns that the model is shown
  * @param erased whether the content was erased, after which the session accepts no messages
  * @param home the namespaces of the first run that used the session and of its ancestors; runs of
- *     other namespaces must not read the session
+ *     other namespaces must not read the session, except for its owner's crews
  * @param earlier the compacted history; absent until the session has processed a message or
  *     continues from another session
  * @param paused whether the session starts no further messages
@@ -79,7 +79,10 @@ record SessionState(
   enum Audience {
     /** Only the workflows of its owner have used it. */
     UNDECIDED,
-    /** Its owner has talked in it, so it is closed to the runs of other owners. */
+    /**
+     * Its owner has talked in it, or has used it from both a crew and a workflow, so it is closed
+     * to the runs of other owners.
+     */
     PERSONAL,
     /** The workflows of several owners have used it. */
     SHARED
@@ -293,10 +296,28 @@ record SessionState(
 
   /** Returns whether a run of this origin may read the session. */
   boolean isOpenTo(Optional<MessageOrigin> origin) {
-    Optional<List<String>> callerNamespaces = namespaces(origin);
-    return callerNamespaces.isEmpty()
-        || home.isEmpty()
-        || !Collections.disjoint(home.get(), callerNamespaces.get());
+    return !isOutsideHome(origin) || origin.filter(this::isSharedWithOwnCrew).isPresent();
+  }
+
+  private boolean isOutsideHome(Optional<MessageOrigin> origin) {
+    return home.flatMap(own -> namespaces(origin).filter(it -> Collections.disjoint(own, it)))
+        .isPresent();
+  }
+
+  /**
+   * The author of a crew cannot choose its namespace. A session that only its owner has used
+   * therefore serves that owner's crews beside the workflows of one namespace.
+   */
+  private boolean isSharedWithOwnCrew(MessageOrigin origin) {
+    return currentAudience() != Audience.SHARED
+        && owner
+            .filter(it -> !it.equals(Owner.ADMINISTRATORS) && OwnedNames.isSame(it, origin.owner()))
+            .isPresent()
+        && (areCrews(origin.namespaces()) || home.filter(SessionState::areCrews).isPresent());
+  }
+
+  private static boolean areCrews(List<String> namespaces) {
+    return namespaces.stream().allMatch(InternalTools.CREWS::equals);
   }
 
   /** Returns the state with the owner that its first message or its fork gives it. */
@@ -328,8 +349,14 @@ record SessionState(
 
   SessionState withOwnerNamespaces(Optional<MessageOrigin> origin) {
     var copy = new Draft();
-    copy.audience = origin.map(this::audienceAfter).or(() -> audience);
-    copy.home = home.or(() -> namespaces(origin));
+    if (isOutsideHome(origin) && origin.filter(this::isSharedWithOwnCrew).isPresent()) {
+      // Other owners could otherwise read the turns of a namespace that is not theirs.
+      copy.audience = Optional.of(Audience.PERSONAL);
+      copy.home = home.filter(it -> !areCrews(it)).or(() -> namespaces(origin));
+    } else {
+      copy.audience = origin.map(this::audienceAfter).or(() -> audience);
+      copy.home = home.or(() -> namespaces(origin));
+    }
     return copy.build();
   }
 

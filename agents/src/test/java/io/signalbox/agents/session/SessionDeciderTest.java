@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SessionDeciderTest {
   private final SessionSimulator play = new SessionSimulator();
@@ -65,8 +67,45 @@ class SessionDeciderTest {
     assertThat(play.converse(replayed("k2", "a")).facts()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"support, crews", "crews, support"})
+  void anOwnersCrewAndWorkflowShareASessionThatIsThenClosedToOthers(String first, String second) {
+    assertThat(accepts("user:alice", first)).isTrue();
+    assertThat(accepts("user:dave", second)).isFalse();
+    assertThat(accepts("user:alice", second)).isTrue();
+
+    for (String namespace : List.of(first, second)) {
+      assertThat(accepts("user:dave", namespace)).isFalse();
+      assertThat(accepts("user:alice", namespace)).isTrue();
+    }
+    assertThat(accepts("user:alice", "sales")).isFalse();
+    assertThat(accepts("user:alice", "crews", "sales")).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"support, crews", "crews, support"})
+  void aSessionOfSeveralOwnersStaysInItsNamespace(String first, String second) {
+    assertThat(accepts("user:alice", first)).isTrue();
+    assertThat(accepts("user:dave", first)).isTrue();
+
+    assertThat(accepts("user:alice", second)).isFalse();
+    assertThat(accepts("user:dave", second)).isFalse();
+  }
+
+  private boolean accepts(String principal, String... namespaces) {
+    String key = "k" + play.state().answered().size();
+    var origin =
+        new MessageOrigin(
+            List.of(namespaces), principal, empty(), empty(), empty(), empty(), empty());
+    if (play.converse(sentFrom(key, origin)).facts().isEmpty()) {
+      assertThat(((Outcome.Failed) play.told()).status()).isEqualTo(403);
+      return false;
+    }
+    play.model(key, 1, text("fine"));
+    return true;
+  }
+
   private static SessionCommand.Converse replayed(String key, String replay) {
-    SessionCommand.Converse it = converse(key, agent());
     var origin =
         new MessageOrigin(
             List.of("support"),
@@ -76,6 +115,11 @@ class SessionDeciderTest {
             Optional.of(new ReplayMode.ModelTarget(replay, ReplayMode.LIVE)),
             Optional.empty(),
             Optional.empty());
+    return sentFrom(key, origin);
+  }
+
+  private static SessionCommand.Converse sentFrom(String key, MessageOrigin origin) {
+    SessionCommand.Converse it = converse(key, agent());
     return new SessionCommand.Converse(
         it.run(),
         key,
