@@ -302,6 +302,13 @@ class QuietFailuresJourney {
     for (String name : List.of("vacant", "vacant", "short", "staffed")) {
       admin.waiting(admin.start(name, ""), "approval");
     }
+    // The admin key has only the first role, and could not decide a run of its own.
+    admin.deploy("operated", ASK.formatted("'role:gateway-operator'", 1));
+    admin.deploy("unoperated", ASK.formatted("'role:operator'", 1));
+    Client member = admin.keyFor("user:mia", "");
+    for (String name : List.of("operated", "unoperated")) {
+      admin.waiting(member.start(name, ""), "approval");
+    }
     admin.deploy("blocked", "schedule: {after: PT1S}\n" + ASK.formatted("'role:officer'", 1));
     admin.deploy("resting", "schedule: {after: PT1S}\ndo: [{rest: {wait: PT1H}}]");
     for (String name : List.of("blocked", "resting")) {
@@ -314,7 +321,7 @@ class QuietFailuresJourney {
     problems.sql(
         "update approval_view set requested_at = now() - interval '10 seconds'; update schedule set last_at = now() - interval '6 minutes' where kind = 'after'");
 
-    for (String name : List.of("vacant", "short", "blocked")) {
+    for (String name : List.of("vacant", "short", "unoperated", "blocked")) {
       problems.await("workflow=journey/" + name, it -> it.has("openedAt"));
     }
     assertThat(
@@ -323,8 +330,9 @@ class QuietFailuresJourney {
                 "journey/short waits for an approval that lacks approvers",
                 "journey/blocked blocks its schedule",
                 "journey/staffed",
+                "journey/operated",
                 "journey/resting"))
-        .containsExactly(1L, 1L, 1L, 0L, 0L);
+        .containsExactly(1L, 1L, 1L, 0L, 0L, 0L);
     assertThat(problems.list("workflow=journey/vacant&overview=true").toString())
         .contains("Too few people can decide for role:");
   }

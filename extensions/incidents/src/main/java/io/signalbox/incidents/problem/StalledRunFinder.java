@@ -74,11 +74,12 @@ public record StalledRunFinder(ExtensionContext node, Catalog catalog) {
           where revoked_at is null and coalesce(expires_at > now(), true)
         union all select p ->> 'principal', array(select json_array_elements_text(p -> 'roles')), '{}'
           from channel, json_array_elements(body -> 'people') p
-        union all select 'user:admin', '{admin,operator}', '{}' from wanted where tenant = 'default'
+        union all select 'user:admin', '{%s,%s}', '{}' from wanted where tenant = 'default'
         union all select unnest(cast(? as text[])), '{}', '{}')
       select * from known where lower(principal) not in (
         select lower(principal) from person join wanted using (tenant) where disabled_at is not null)
-      """;
+      """
+          .formatted(Role.ADMIN, Role.OPERATOR);
 
   private record OpenApproval(RunId run, List<String> asked, ApprovalView view) {}
 
