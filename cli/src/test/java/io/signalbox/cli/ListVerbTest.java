@@ -24,6 +24,8 @@ final class ListVerbTest {
         "teams",
         "people",
         "audit",
+        "agents knowledge",
+        "models calls",
         "models prices",
         "models providers",
         "resources templates",
@@ -32,7 +34,8 @@ final class ListVerbTest {
       })
   void theVerbPrintsWhatTheNounAlonePrints(String noun) throws IOException {
     try (var server = new CliHarness()) {
-      server.at("/", 200, PAGE).at("/v1/" + noun + "/list", 404, "{}");
+      String collection = noun.substring(noun.indexOf(' ') + 1);
+      server.at("/", 200, PAGE).at("/v1/" + collection + "/list", 404, "{}");
 
       var listed = server.run((noun + " list").split(" ", -1));
 
@@ -56,6 +59,9 @@ final class ListVerbTest {
       server.at("/v1/runs/list", 200, "{\"id\": \"list\", \"status\": \"running\"}");
 
       assertThat(server.run("runs", "list", "--json").out()).contains("running");
+
+      server.at("/v1/knowledge/list", 200, "{\"name\": \"list\", \"documents\": []}");
+      assertThat(server.run("agents", "knowledge", "list").out()).contains("has no documents");
     }
   }
 }

@@ -43,11 +43,15 @@ public final class CallsCommand extends PageCommand {
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
-    var selection = filters.toQuery().with("id", id.filter(it -> !it.equals("last")));
-    QueryString query = selection.with("failed", Optional.of("true").filter(_ -> failed));
+    QueryString query = filters.toQuery().with("failed", Optional.of("true").filter(_ -> failed));
     if (id.isPresent()) {
-      JsonNode page = client.get("/v1/model-calls" + query.with("limit", Optional.of("1")).text());
-      return showConversation(client, page.path("items").path(0));
+      QueryString selection = query.with("id", id.filter(it -> !it.equals("last")));
+      String path = "/v1/model-calls" + selection.with("limit", Optional.of("1")).text();
+      JsonNode call = client.get(path).path("items").path(0);
+      // The word is the verb, unless a run has it as its ID.
+      if (!call.isMissingNode() || !id.get().equals("list")) {
+        return showConversation(client, call);
+      }
     }
     return showPage(
         getPage(client, "/v1/model-calls", query), "No model calls were found.", this::printList);

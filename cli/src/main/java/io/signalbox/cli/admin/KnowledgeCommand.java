@@ -21,11 +21,18 @@ public final class KnowledgeCommand extends ServerCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {
     if (name.isEmpty()) {
-      var bases = client.getAll("/v1/knowledge");
-      String whenEmpty = "There are no knowledge bases.";
-      return printItems(bases, whenEmpty, "name", "documentCount", "passageCount", "failedCount");
+      return listBases(client);
     }
-    JsonNode base = client.get("/v1/knowledge/" + CliPathEncoder.encode(name.get()));
+    JsonNode base;
+    try {
+      base = client.get("/v1/knowledge/" + CliPathEncoder.encode(name.get()));
+    } catch (CliException e) {
+      // The word is the verb, unless a knowledge base has it as its name.
+      if (e.status() == 404 && name.get().equals("list")) {
+        return listBases(client);
+      }
+      throw e;
+    }
     if (isJsonOutput()) {
       printJson(base);
       return 0;
@@ -50,6 +57,12 @@ public final class KnowledgeCommand extends ServerCommand {
     }
     base.path("skipped").forEach(it -> note("skipped", it, "{part}: {reason}"));
     return 0;
+  }
+
+  private int listBases(GatewayClient client) throws CliException {
+    var bases = client.getAll("/v1/knowledge");
+    String whenEmpty = "There are no knowledge bases.";
+    return printItems(bases, whenEmpty, "name", "documentCount", "passageCount", "failedCount");
   }
 
   private void note(String kind, JsonNode subject, String template, Object... arguments) {
