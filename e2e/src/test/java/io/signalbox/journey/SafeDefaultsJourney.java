@@ -523,6 +523,18 @@ class SafeDefaultsJourney {
                     .put("/v1/policies/" + team, counts.formatted("pya"))
                     .expect(safe ? 422 : 201)))
         .contains("does not exist");
+    String ofTeam =
+        "{mode: shadow, rules: [{effect: deny, tools: [%s-pay], when: \"principal.team == '%%s'\"}]}"
+            .formatted(team);
+    assertThat(text(admin.put("/v1/policies/of-" + team, ofTeam.formatted(team)).expect(201)))
+        .doesNotContain("warnings");
+    assertThat(
+            text(
+                admin
+                    .put("/v1/policies/of-" + team, ofTeam.formatted("x" + team))
+                    .expect(safe ? 422 : 201)))
+        .contains("does not exist");
+    admin.send("DELETE", "/v1/policies/of-" + team, "").expect(204);
     String guardrail = "{teams: [%s], checks: [{detector: secret, on: [input], action: block}]}";
     assertThat(text(admin.put("/v1/guardrails/" + team, guardrail.formatted(team)).expect(201)))
         .doesNotContain("warnings");
@@ -563,7 +575,7 @@ class SafeDefaultsJourney {
     admin.put("/v1/mcp-servers/" + team, server.formatted("pay")).expect(200);
     admin.get("/v1/tools/" + team + ".pay").expect(200);
     String bare = "{transport: http, url: '%s/mcp'}".formatted(shop.url());
-    assertThat(text(admin.put("/v1/mcp-servers/" + team, bare).expect(safe ? 422 : 200)))
+    assertThat(text(admin.put("/v1/mcp-servers/" + team, bare).expect(safe ? 422 : 201)))
         .contains("'approvers: []'");
     admin
         .put("/v1/mcp-servers/" + team, server.formatted("pay").replace("'role:admin'", ""))

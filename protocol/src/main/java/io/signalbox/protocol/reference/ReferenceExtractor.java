@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -33,6 +34,12 @@ public final class ReferenceExtractor {
       Pattern.compile("['\"]([A-Za-z0-9._-]{1,128})['\"]\\s+in\\s+principal\\.roles");
   private static final Pattern HISTORY_TOOL =
       Pattern.compile("\\bhistory\\.(?:count|sum)\\(\\s*['\"]([^'\"]+)['\"]");
+  private static final Pattern COMPARISON =
+      Pattern.compile(
+          "(?<![\\w.])(agent\\.name|principal\\.team)\\s*(?:[=!]=\\s*['\"][^'\"]*['\"]|in\\s*\\[[^\\]\\[+(]*])(?!\\s*[+.])");
+  private static final Pattern TEAM_TEST =
+      Pattern.compile("['\"]([A-Za-z0-9._-]{1,128})['\"]\\s+in\\s+principal\\.teams\\b");
+  private static final Pattern QUOTED = Pattern.compile("['\"]([^'\"]*)['\"]");
   private static final Pattern PERMISSION =
       Pattern.compile("(tool|agent|model|memory:knowledge):(.+):[a-z*]+");
 
@@ -241,12 +248,21 @@ public final class ReferenceExtractor {
     Place when = rule.at("when");
     var tests = ROLE_TEST.matcher(when.text()).results();
     tests.forEach(it -> found.add(ResourceId.ROLE, when.part(it.group(1)), Relation.MENTIONS));
+    compared(Team.KIND, when, TEAM_TEST.matcher(when.text()));
+    for (MatchResult it : COMPARISON.matcher(when.text()).results().toList()) {
+      String kind = it.group(1).equals("agent.name") ? ResourceId.AGENT : Team.KIND;
+      compared(kind, when, QUOTED.matcher(it.group()));
+    }
     if (rule.at("localTools").each().isEmpty()) {
       HISTORY_TOOL
           .matcher(when.text())
           .results()
           .forEach(it -> found.tools(when.part(it.group(1)), Relation.NEEDS));
     }
+  }
+
+  private void compared(String kind, Place condition, Matcher names) {
+    names.results().forEach(it -> found.add(kind, condition.part(it.group(1)), Relation.COMPARES));
   }
 
   /** Reads the tasks of a workflow, and never the data in them. */

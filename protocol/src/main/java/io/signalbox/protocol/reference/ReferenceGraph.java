@@ -62,6 +62,7 @@ public record ReferenceGraph(
     var byKind = Comparator.<Use, String>comparing(it -> it.user().kind());
     return uses()
         .filter(it -> !deleted.contains(it.user()))
+        .filter(it -> it.reference().relation() != Relation.COMPARES)
         .filter(
             it ->
                 it.reference().isPattern()

@@ -16,6 +16,8 @@ public record ResourceReference(
   public enum Relation {
     /** The target must exist. */
     NEEDS,
+    /** A condition compares a value with the name. The target should exist, but is not in use. */
+    COMPARES,
     /** The name selects calls by their target, which is a tool or an agent. */
     SELECTS,
     /** The name may stand for the target or for something else, so it is never reported. */

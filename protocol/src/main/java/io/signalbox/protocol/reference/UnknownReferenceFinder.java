@@ -80,6 +80,7 @@ public final class UnknownReferenceFinder {
     }
     return switch (reference.relation()) {
       case MENTIONS, BELONGS_TO -> false;
+      case COMPARES -> !exists(target);
       case SELECTS -> !exists(target) && !exists(new ResourceId(ResourceId.AGENT, target.name()));
       case HOLDS -> !exists(target) && usesOf(target).allMatch(it -> it.user().equals(user));
       case NEEDS ->

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -95,6 +96,39 @@ class ReferenceGraphTest {
     assertThat(warnings(store("agent", "a", "{tools: ['crm.*', 'memory.search']}"))).isEmpty();
     assertThat(warnings(store("budget", "b", "{scope: 'tool:a'}"))).isEmpty();
     assertThat(warnings(store("agent", "broken", "[1, {tools: 2}]"))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          agent.name == 'clerc'; did you mean 'clerk'?
+          agent.name in ['clerk', 'clerc']; did you mean 'clerk'?
+          principal.team != 'salse'; did you mean 'sales'?
+          'salse' in principal.teams; did you mean 'sales'?
+          agent.name == 'clerk' && principal.team in ['sales', ''] && agent.name != '';
+          arguments.agent.name == 'x' || agent.name == 'cl' + arguments.rest;
+          """)
+  void aConditionsUnknownAgentOrTeamIsNamed(String when, @Nullable String advice)
+      throws IOException {
+    ResourceId agent = store("agent", "clerk", "{}");
+    ResourceId team = store("team", "sales", "{}");
+
+    ResourceId policy = store("policy", "p", "{rules: [{when: \"" + when + "\"}]}");
+
+    if (advice == null) {
+      assertThat(warnings(policy)).isEmpty();
+    } else {
+      assertThat(warnings(policy))
+          .singleElement()
+          .asString()
+          .startsWith("/rules/0/when")
+          .endsWith(advice);
+    }
+    assertThat(graph().findUses(agent)).isEmpty();
+    assertThat(graph().findUses(team)).isEmpty();
   }
 
   @Test
