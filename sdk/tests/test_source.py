@@ -17,6 +17,7 @@ PYTHON = (
     "bench/injection",
     "bench/peers/langgraph",
     "bench/replay",
+    "e2e/record-release",
     "examples/frameworks",
     "examples/get-started",
     "examples/python-tool",
@@ -74,7 +75,7 @@ def test_every_planted_fault_applies() -> None:
 
 def test_the_typescript_is_linted_and_typed():
     typescript_package.install()
-    check("npm", "run", "lint", "--", typescript_package.AGENT, folder=typescript_package.SOURCE)
+    check("npm", "run", "lint", "--", typescript_package.AGENT, HOME / "bench/peers/restate", folder=typescript_package.SOURCE)
     typescript_package.compile_agent()
 
 
