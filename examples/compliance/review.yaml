@@ -99,6 +99,7 @@ use:
       type: https://serverlessworkflow.io/spec/1.0.0/errors/communication
       status: 503
       detail: GitHub's API does not yet show a steady state of the pull request.
+    outdated: { type: https://example.com/errors/outdated, status: 409, title: The pull request or the settings have changed }
 
   functions:
     # ---- Settings
@@ -119,15 +120,17 @@ use:
         ticket: { type: Task, open: To Do, closed: Done }
       export: { as: '${ { defaults: ., settings: ., repository: .fallback, request: $input, pr: $input, problems: [] } }' }
 
+    loadSettings:
+      try: [{ readTeam: { run: { workflow: { namespace: compliance, name: team, version: latest, input: {} } } } }]
+      catch:
+        when: ${ $error.code == "workflow_not_found" }
+        do: [{ sample: { set: { fallback: { jira_project: COMP, slack_channel: C0COMPLIANCE }, escalation: { slack_channel: C0SECURITY } } } }]
+      output: { as: '${ $context.defaults * . }' }
+
     # Each review reads team.yaml again. An internal database may describe the repositories that it does not list.
     readSettings:
       do:
-        - team:
-            try: [{ readTeam: { run: { workflow: { namespace: compliance, name: team, version: latest, input: {} } } } }]
-            catch:
-              when: ${ $error.code == "workflow_not_found" }
-              do: [{ sample: { set: { fallback: { jira_project: COMP, slack_channel: C0COMPLIANCE }, escalation: { slack_channel: C0SECURITY } } } }]
-            export: { as: '${ ($context.defaults * .) as $settings | $context + { $settings, repository: $settings.fallback } }' }
+        - team: { call: loadSettings, export: { as: '${ $context + { settings: ., repository: .fallback } }' } }
         - repository:
             try:
               - listed:
@@ -170,9 +173,7 @@ use:
     requireCurrent:
       do:
         - read: { call: readPullRequest }
-        - outdated:
-            if: ${ $context.latest.version != $context.pr.version }
-            raise: { error: { type: https://example.com/errors/outdated, status: 409, title: The pull request has changed } }
+        - outdated: { if: '${ $context.latest.version != $context.pr.version }', raise: { error: outdated } }
 
     claimPullRequest:
       call: write
@@ -186,7 +187,7 @@ use:
     takeLatestVersion:
       set: >-
         ${ $context as { $pr, $latest } | {
-             pr: $latest, byHand: ($pr.byHand and $pr.sha == null),
+             pr: $latest, byHand: (($pr.byHand and $pr.sha == null) or ($context.byHand and $pr.version == $latest.version)),
              abandoned: (([$pr, $latest | select(.sha) | { sha, base }] | unique) - [$latest | select(.state == "open") | { sha, base }]),
              outcome: ({ closed: "The pull request was closed", merged: "The pull request was merged", draft: "The pull request is a draft" }[$latest.state]
                        | if . then { decision: $latest.state, description: . } end) } }
@@ -458,13 +459,13 @@ use:
                   - after: ${ $context.settings.escalation.after }
                     to: ${ $context.settings.escalation.to }
                     notify: ${ $context.settings.escalation.notify }
-              output: { as: '${ if .decision == "expire" then { decision } else { decision, by, reason: (.reason // "") } end }' }
+              output: { as: '${ if .decision == "expire" then { decision } else { decision, by, reason: (.reason // ""), delegator: .decisions[-1].onBehalfOf } end }' }
           - watch:
               listen:
                 to:
                   any: [{ with: { type: compliance.review.prompted }, correlate: { run: { from: '${ .subject }', expect: '${ $workflow.id }' } } }]
                   until: ${ false }
-              foreach: { do: [{ onPrompt: { call: noticeChange } }] }
+              foreach: { do: [{ onPrompt: { call: answerPrompt } }] }
           # This notices a change just before the listener started, and one whose webhook was lost.
           - poll:
               do:
@@ -488,19 +489,27 @@ use:
       try: [{ check: { call: requireCurrent } }]
       catch: { exceptWhen: '${ $error.type == "https://example.com/errors/outdated" }' }
 
-    # `people` may have named the decider as an author since the request was made. Their answer then does not count.
+    # A request is also made again if team.yaml has changed, for example to correct the officers.
+    answerPrompt:
+      try:
+        - check: { call: requireCurrent }
+        - reload: { call: loadSettings }
+        - changed: { if: '${ . != $context.settings }', raise: { error: outdated } }
+      catch: { exceptWhen: '${ $error.type == "https://example.com/errors/outdated" }' }
+
+    # `people` may have named an author since the request was made. Their answer, or their delegate's, does not count.
     vetDecider:
-      try: [{ readTeam: { run: { workflow: { namespace: compliance, name: team, version: latest, input: {} } } } }]
-      catch: { when: '${ $error.code == "workflow_not_found" }' }
+      call: loadSettings
       output:
         as: >-
-          ${ (.people // {} | with_entries(.key |= ascii_downcase)) as $people
-           | ([$people[$context.logins[]] // empty | "user:" + ltrimstr("user:")] - $context.authors) as $excluded
-           | if any($excluded[]; ascii_downcase == ($input.by | ascii_downcase)) then { $excluded, by: $input.by } else $input end }
+          ${ (.people | with_entries(.key |= ascii_downcase)) as $people
+           | [$context.authors[], ($people[$context.logins[]] // empty | "user:" + ltrimstr("user:")) | ascii_downcase] as $authors
+           | ([$input | .by, .delegator | values | select(ascii_downcase | IN($authors[]))] - $context.authors) as $excluded
+           | if $excluded == [] then $input | del(.delegator) else { $excluded, by: $input.by } end }
       export:
         as: >-
           ${ $context + if .excluded then { authors: ($context.authors + .excluded),
-               problems: ($context.problems + ["The answer of \(.by) does not count, because they are an author."]) } else {} end }
+               problems: ($context.problems + ["The answer of \(.by) does not count, because \(.excluded[0]) is an author."]) } else {} end }
 
     # A decision about secrets alone sets no status. Only an approval closes a ticket with a secret.
     rememberDecision:
@@ -617,7 +626,7 @@ use:
       with:
         tool: github.set-verdict
         arguments: >-
-          ${ (if .status.state == "pending" or .status.state == "withdrawn" then "approvals?run=" else "runs/" end) as $page
+          ${ (if .status.state == "error" then "runs/" else "approvals?run=" end) as $page
            | ($context.pr | { owner, repo, number, sha, base, stackBase })
            + { context: "compliance", targetUrl: "\($context.settings.console)/\($page)\($workflow.id | @uri)" } + .status
            | with_entries(select(.value != null)) }

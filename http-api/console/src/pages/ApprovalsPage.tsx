@@ -57,9 +57,10 @@ export default function ApprovalsPage() {
 /** Leads to a run's newest approval. A workflow can link here before it has requested one. */
 function NewestApproval({ run }: { run: string }) {
   const newest = useSuspenseQuery({ ...read('/v1/approvals', { query: { run, limit: 1 } }), refetchInterval: 3_000, gcTime: 0 }).data.items[0]
+  const isReadable = useQuery({ ...read('/v1/runs/{id}', { path: { id: run } }), enabled: !newest, retry: false }).isSuccess
   return newest
     ? <Navigate to="/approvals/$id" params={{ id: newest.id }} replace />
-    : <p className={css.none}>This run has no approval that you can see. Only its approvers and its team can see one.</p>
+    : <p className={css.none}>This run has requested no approval, or only its approvers and its team can see it. {isReadable && <Link to="/runs/$id" params={{ id: run }}>View run</Link>}</p>
 }
 
 function ApprovalDetails({ id }: { id: string }) {

@@ -162,6 +162,8 @@ class OfficerAuthorityJourney extends ComplianceReviewFixture {
 
   @Test
   void theExampleDeploysWithoutWarningsAndOnlyAChangeGetsANewVersion() throws Exception {
+    admin.keyFor("user:officer", "compliance-officer");
+    admin.keyFor("user:lead", "security-lead");
     for (String file : List.of("team.yaml", "check-access.yaml", "review.yaml")) {
       String text =
           read(file)

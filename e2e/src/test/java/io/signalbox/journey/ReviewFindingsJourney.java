@@ -109,6 +109,42 @@ class ReviewFindingsJourney extends ComplianceReviewFixture {
   }
 
   @Test
+  void anAuthorDecidesNothingThroughADelegate() throws Exception {
+    String run = deliver(commit(1, RISKY));
+    String first = approvalOf(run);
+    Client author = admin.keyFor("user:dana@example.com", "compliance-officer");
+    Client friend = admin.keyFor("user:friend", "");
+    author.post("/v1/approvals/" + first + "/delegations", "{to: 'user:friend'}").expect(200);
+    deploySettings("people: {Dana-Diaz: 'user:dana@example.com'}");
+    friend.post("/v1/approvals/" + first + "/decisions", "{decision: approve}").expect(200);
+
+    String second = "/v1/approvals/" + approvalAfter(run, first);
+    author.post(second + "/delegations", "{to: 'user:friend'}").expect(403);
+    Client officer = admin.keyFor("user:officer", "compliance-officer");
+    officer.post(second + "/delegations", "{to: 'user:dana@example.com'}").expect(403);
+    officer.post(second + "/delegations", "{to: 'user:friend'}").expect(200);
+    friend.post(second + "/decisions", "{decision: approve}").expect(200);
+    assertThat(admin.completed(run).at("/output/by").asText()).isEqualTo("user:friend");
+  }
+
+  @Test
+  void aMisspeltRoleGetsAWarningAndAReviewByHandTakesUpItsCorrection() throws Exception {
+    admin.keyFor("user:officer", "compliance-officer");
+    assertThat(deploySettings("officers: {approvers: ['role:complience-officer']}").toString())
+        .contains("no key holds", "did you mean 'compliance-officer'?");
+    String run = deliver(commit(1, RISKY));
+    String first = approvalOf(run);
+    assertThat(deploySettings("officers: {approvers: ['role:compliance-officer']}")).isEmpty();
+    assertThat(decisionOf(startByHand())).isEqualTo("delegated");
+    String second = approvalAfter(run, first);
+
+    assertThat(decisionOf(startByHand())).isEqualTo("delegated");
+    decide(second, "approve");
+    assertThat(decisionOf(run)).isEqualTo("approve");
+    assertThat(effects("jira.issue")).hasSize(1);
+  }
+
+  @Test
   void aStackedPullRequestGetsTheStatusOfItsStackForItsOwnChangesOnly() throws Exception {
     JsonNode opened = sandbox.open(Map.of("diff", README, "base", "lower"));
     String sha = opened.at("/pull_request/head/sha").asText();
@@ -161,14 +197,20 @@ class ReviewFindingsJourney extends ComplianceReviewFixture {
     return sandbox.change("synchronize", Map.of("diff", diff));
   }
 
-  private void deploySettings(String settings) throws Exception {
+  /** Returns the warnings. Another test may have mapped the author, which only null undoes. */
+  private JsonNode deploySettings(String settings) throws Exception {
+    String people = settings.contains("people") ? "" : "people: {Dana-Diaz: null}, ";
     String file =
         """
         document: {dsl: '1.0.3', namespace: compliance, name: team, version: '0.0.0-auto', title: '%s'}
         do: [settings: {set: {partSize: 100000, %s}}]
         """
-            .formatted(UUID.randomUUID(), settings);
-    admin.send("POST", "/v1/workflows", file, "Content-Type", "application/yaml").expect(201);
+            .formatted(UUID.randomUUID(), people + settings);
+    return admin
+        .send("POST", "/v1/workflows", file, "Content-Type", "application/yaml")
+        .expect(201)
+        .json()
+        .path("warnings");
   }
 
   private static String released(String file) throws Exception {

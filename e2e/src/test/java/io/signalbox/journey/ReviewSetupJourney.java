@@ -59,7 +59,7 @@ class ReviewSetupJourney {
   void theSetupSurvivesAnInterruptionAndCanBeRepeatedAndExtended() throws Exception {
     try (SandboxServer server = Sandbox.start(0, folder, ReviewSandbox.EXAMPLE, Sandbox.TOKEN)) {
       var sandbox = new Client(URI.create(server.url()), "");
-      Command first = start(server.url() + "/github\nacme\n", "--officer", "carol");
+      Command first = start(server.url() + "/github\nacme\n");
       String page = first.await(PAGE);
       assertThat(open(page.replaceFirst("state=.*", "state=other&code=planted")).statusCode())
           .isEqualTo(403);
@@ -73,7 +73,7 @@ class ReviewSetupJourney {
       assertThat(second.expect(0))
           .contains(
               "#42: pending", "#43: success", "/v1/hooks/compliance", "last delivery arrived");
-      assertThat(first.output() + second.output()).doesNotContain("PRIVATE KEY");
+      assertThat(first.output() + second.output()).doesNotContain("PRIVATE KEY", "no key holds");
       assertThat(admin.get("/v1/tools/github.get-diff").json().has("missingCredentials")).isFalse();
 
       Client officer = admin.as(second.await("only once:\n +(\\S+)"));
@@ -128,6 +128,20 @@ class ReviewSetupJourney {
       Eventually.get("Slack is told", () -> effects(sandbox, "slack.message"), it -> it > 0);
       assertThat(effects(sandbox, "jira.issue")).isEqualTo(1);
 
+      Eventually.get(
+          "the officer is asked",
+          () -> officer.get("/v1/approvals?status=open").json().path("items").size(),
+          it -> it == 1);
+      start("carol\n", "--officer-login", "carol-gh").expect(0);
+      Eventually.get(
+          "the request is renewed", () -> effects(sandbox, "jira.comment"), it -> it > 0);
+      assertThat(cli.run("resources", "deploy", edited).expect(1)).contains("carol-gh");
+      Files.writeString(
+          edited,
+          settings().replace("role:compliance", "role:complience").replace("user:carol", "null"));
+      cli.run("resources", "deploy", edited).expect(0);
+      assertThat(start("").expect(0)).contains("No key or person has the role complience-officer");
+
       storedCredentialsObeyTheirLimits(server.url());
     }
   }
@@ -176,7 +190,7 @@ class ReviewSetupJourney {
                   "https://gateway.invalid",
                   "--officer",
                   "dee@example.com"));
-      Command first = start("dee-on-github\n", options.toArray(String[]::new));
+      Command first = start("", options.toArray(String[]::new));
       HttpResponse<String> form = submit(open(first.await(PAGE)));
       assertThat(form.uri().getPath()).isEqualTo("/github/settings/apps/new");
       first.process().destroyForcibly().waitFor();

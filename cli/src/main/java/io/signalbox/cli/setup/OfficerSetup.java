@@ -32,41 +32,50 @@ final class OfficerSetup {
       description = "The officer's login on GitHub, if it differs from the name.")
   private Optional<String> login = Optional.empty();
 
-  /** Asks for an officer unless the review has one. Their login is added to the settings. */
-  void choose(SetupGateway gateway, SetupDialog dialog, JsonNode caller, ObjectNode settings)
-      throws CliException {
-    List<String> approvers = DisplayFormat.texts(settings.at("/officers/approvers"));
-    if (!approvers.isEmpty() && !approvers.contains("role:" + ROLE)) {
-      dialog.say("Your settings name the officers: ", String.join(", ", approvers), ".");
-      if (name.isPresent()) {
-        TerminalWriter.warn(
-            "--officer has no effect, because they do not include role:" + ROLE + ".");
-      }
-      name = Optional.empty();
-      return;
-    }
-    String self = caller.path("principal").asText();
-    if (name.isEmpty()) {
-      if (findOfficers(gateway).stream().anyMatch(it -> !it.equals(self))) {
-        return;
-      }
-      name =
-          Optional.of(
-              dialog.ask(
-                  "Who is the compliance officer (GitHub login, or name at the gateway)?",
-                  "--officer",
-                  ""));
+  /** Refuses a mistake in the name or the login, as far as they are known. */
+  void validate(JsonNode caller) throws CliException {
+    if (login.isPresent() && !login.get().matches(LOGIN)) {
+      throw CliException.local(
+          "\"" + login.get() + "\" is not a login on GitHub.", "Write it like octocat.");
     }
     name = name.map(it -> it.replaceFirst("^user:|^@", ""));
+    if (name.isEmpty()) {
+      return;
+    }
     if (!name.get().matches("[\\w.@+-]+")) {
       throw CliException.local(
           "\"" + name.get() + "\" is not the name of a person.",
           "Write it like carol or carol@example.com.");
     }
-    if (principal().equals(self) && !caller.path("localAdmin").asBoolean()) {
+    if (principal().equals(caller.path("principal").asText())
+        && !caller.path("localAdmin").asBoolean()) {
       throw CliException.local(
           "You cannot be the officer, because nobody decides the runs that they have started or deployed.",
           "Name another person, or let another administrator run the command.");
+    }
+  }
+
+  /** Asks for an officer unless the review has one. Their login is added to the settings. */
+  void choose(SetupGateway gateway, SetupDialog dialog, JsonNode caller, ObjectNode settings)
+      throws CliException {
+    List<String> approvers = DisplayFormat.texts(settings.at("/officers/approvers"));
+    boolean usesRole = approvers.isEmpty() || approvers.contains("role:" + ROLE);
+    if (!usesRole) {
+      dialog.say("Your settings name the officers: ", String.join(", ", approvers), ".");
+      warnOfUnheldRoles(gateway, approvers);
+    }
+    if (name.isEmpty()) {
+      String self = caller.path("principal").asText();
+      if (login.isEmpty()
+          && (!usesRole || findHolders(gateway, ROLE).stream().anyMatch(it -> !it.equals(self)))) {
+        return;
+      }
+      String question =
+          login
+              .map("What is the name of %s at the gateway?"::formatted)
+              .orElse("Who is the compliance officer (GitHub login, or name at the gateway)?");
+      name = Optional.of(dialog.ask(question, "--officer", ""));
+      validate(caller);
     }
     // Without the login, the review could not keep the officer from deciding their own changes.
     boolean isMapped =
@@ -76,13 +85,26 @@ final class OfficerSetup {
             .anyMatch(it -> it.asText().replaceFirst("^user:", "").equals(name.get()));
     if (login.isEmpty() && !isMapped && !name.get().matches(LOGIN)) {
       login = Optional.of(dialog.ask("What is their login on GitHub?", "--officer-login", ""));
+      validate(caller);
     }
-    if (login.isPresent()) {
-      if (!login.get().matches(LOGIN)) {
-        throw CliException.local(
-            "\"" + login.get() + "\" is not a login on GitHub.", "Write it like octocat.");
+    login.ifPresent(it -> settings.withObjectProperty("people").put(it, principal()));
+    if (!usesRole) {
+      TerminalWriter.warn(
+          "--officer gives no role, because your officers do not include role:" + ROLE + ".");
+      name = Optional.empty();
+    }
+  }
+
+  /** The members of a team hold its role without being listed, so such roles are left out. */
+  private static void warnOfUnheldRoles(SetupGateway gateway, List<String> approvers)
+      throws CliException {
+    for (String approver : approvers) {
+      String role = approver.replaceFirst("^role:", "");
+      if (role.matches("[\\w.-]+") && findHolders(gateway, role).isEmpty()) {
+        TerminalWriter.warn(
+            "No key or person has the role %s, so no officer may see the requests. Correct `officers` in the settings, or give somebody the role."
+                .formatted(role));
       }
-      settings.withObjectProperty("people").put(login.get(), principal());
     }
   }
 
@@ -92,7 +114,7 @@ final class OfficerSetup {
 
   /** Gives the chosen person the role, and returns the secret of a new key if they needed one. */
   Optional<String> appoint(SetupGateway gateway, SetupDialog dialog) throws CliException {
-    if (name.isEmpty() || findOfficers(gateway).contains(principal())) {
+    if (name.isEmpty() || findHolders(gateway, ROLE).contains(principal())) {
       return Optional.empty();
     }
     Optional<JsonNode> person = gateway.find("/v1/people/" + CliPathEncoder.encode(principal()));
@@ -118,26 +140,26 @@ final class OfficerSetup {
     return name.orElse("");
   }
 
-  private static Set<String> findOfficers(SetupGateway gateway) throws CliException {
+  private static Set<String> findHolders(SetupGateway gateway, String role) throws CliException {
     Set<String> officers = new TreeSet<>();
     gateway
-        .find(ROLE_PATH)
+        .find("/v1/roles/" + role)
         .ifPresent(it -> officers.addAll(DisplayFormat.texts(it.path("members"))));
     findKeys(gateway).stream()
-        .filter(OfficerSetup::hasRole)
+        .filter(it -> hasRole(it, role))
         .forEach(it -> officers.add(it.path("principal").asText()));
     for (JsonNode person : gateway.client().getAll("/v1/people")) {
       if (person.path("status").asText().equals("disabled")) {
         officers.remove(person.path("id").asText());
-      } else if (hasRole(person)) {
+      } else if (hasRole(person, role)) {
         officers.add(person.path("id").asText());
       }
     }
     return officers;
   }
 
-  private static boolean hasRole(JsonNode holder) {
-    return DisplayFormat.texts(holder.path("roles")).contains(ROLE);
+  private static boolean hasRole(JsonNode holder, String role) {
+    return DisplayFormat.texts(holder.path("roles")).contains(role);
   }
 
   private static List<JsonNode> findKeys(SetupGateway gateway) throws CliException {

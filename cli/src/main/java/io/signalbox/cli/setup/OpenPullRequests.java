@@ -12,9 +12,11 @@ import java.util.UUID;
 
 /**
  * Reviews the open pull requests whose latest commit has no review. A run gets the input of a
- * webhook, so it is never an appeal against an officer's rejection.
+ * webhook, so it is never an appeal against an officer's rejection. It also prompts a pending
+ * review, which then takes up changed settings.
  */
-record OpenPullRequests(SetupGateway gateway, SetupDialog dialog, ArrayNode results) {
+record OpenPullRequests(
+    SetupGateway gateway, SetupDialog dialog, String settingsVersion, ArrayNode results) {
   private static final List<String> UNFINISHED = List.of("faulted", "cancelled");
 
   /** Returns whether no review has failed. */
@@ -31,7 +33,7 @@ record OpenPullRequests(SetupGateway gateway, SetupDialog dialog, ArrayNode resu
       String name = repository + "#" + pull.path("number");
       ObjectNode result = results.addObject().put("name", name);
       JsonNode verdict = findVerdict(repository, pull);
-      if (!verdict.path("state").asText().matches("success|failure|pending")) {
+      if (!verdict.path("state").asText().matches("success|failure")) {
         JsonNode run = start(repository, pull);
         result.set("run", run.path("id"));
         if (UNFINISHED.contains(run.path("status").asText())) {
@@ -60,11 +62,12 @@ record OpenPullRequests(SetupGateway gateway, SetupDialog dialog, ArrayNode resu
     return gateway.call("github.get-verdict", commit);
   }
 
-  /** The run's ID follows from the commit, so only a review that has failed is started again. */
+  /** The run's ID follows from the commit and the settings, so only a failed one is repeated. */
   private JsonNode start(String repository, JsonNode pull) throws CliException {
     String version =
         List.of(
                 repository,
+                settingsVersion,
                 pull.path("number"),
                 pull.path("head"),
                 pull.path("base"),

@@ -128,6 +128,10 @@ final class ReviewDeployment {
     }
   }
 
+  String settingsVersion() throws CliException {
+    return findLatest(gateway, "team").orElse("");
+  }
+
   /** Stores the settings if they have changed. */
   void save() throws CliException {
     if (team.equals(saved)) {
@@ -138,11 +142,12 @@ final class ReviewDeployment {
           "The settings were not changed, because your team.yaml numbers its own versions.",
           "Add the setting to that file and deploy it, and run the command again without its option.");
     }
+    // Its warnings would name the officer, who is appointed only after their login is stored.
     deploy(YamlPrinter.print(team));
     saved = team.deepCopy();
     if (!isNew) {
       dialog.say(
-          "The settings have changed. If you keep a team.yaml, fetch it again as shown below.");
+          "The settings have changed, and open requests will be made again with them. If you keep a team.yaml, fetch it again as shown below.");
     }
   }
 
@@ -162,7 +167,7 @@ final class ReviewDeployment {
       String shipped = document.path("version").asText();
       Optional<String> version = findLatest(gateway, name);
       if (version.isEmpty()) {
-        deploy(text);
+        TerminalWriter.warnAll(deploy(text).path("warnings"));
       } else if (!version.get().equals(shipped)) {
         dialog.say(
             "Kept compliance/%s %s. To use the example's version %s, deploy its file with `signalbox resources deploy`."
@@ -179,7 +184,7 @@ final class ReviewDeployment {
     }
   }
 
-  private void deploy(String text) throws CliException {
+  private JsonNode deploy(String text) throws CliException {
     JsonNode deployed = gateway.client().post("/v1/workflows", "application/yaml", text);
     dialog.say(
         "Deployed compliance/",
@@ -187,6 +192,6 @@ final class ReviewDeployment {
         " ",
         deployed.path("version").asText(),
         ".");
-    TerminalWriter.warnAll(deployed.path("warnings"));
+    return deployed;
   }
 }

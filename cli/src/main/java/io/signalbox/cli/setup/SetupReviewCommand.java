@@ -98,7 +98,7 @@ public final class SetupReviewCommand extends ServerCommand {
         isManual || GitHubAppSetup.exists(gateway)
             ? Optional.empty()
             : Optional.of(github.propose(gateway, dialog, caller.path("tenant").asText()));
-    officer.choose(gateway, dialog, caller, deployment.settings());
+    officer.validate(caller);
 
     if (proposal.isPresent()) {
       github.create(gateway, dialog, proposal.get());
@@ -108,6 +108,8 @@ public final class SetupReviewCommand extends ServerCommand {
             ? listed(deployment, dialog)
             : DisplayFormat.texts(github.awaitInstallation(gateway, dialog).path("repositories"));
     List<String> repositories = chosen.isEmpty() ? covered : chosen;
+    // The answers are stored at once, so an interruption in the browser does not lose them.
+    officer.choose(gateway, dialog, caller, deployment.settings());
     deployment.describe(covered.isEmpty() ? chosen : covered);
     deployment.save();
     deployment.deployMissing(model);
@@ -126,7 +128,9 @@ public final class SetupReviewCommand extends ServerCommand {
       deployment.restoreAgent();
     }
     boolean succeeded = usable.size() == repositories.size();
-    var pulls = new OpenPullRequests(gateway, dialog, result.putArray("pullRequests"));
+    var pulls =
+        new OpenPullRequests(
+            gateway, dialog, deployment.settingsVersion(), result.putArray("pullRequests"));
     for (String repository : usable) {
       succeeded &= pulls.review(repository);
     }

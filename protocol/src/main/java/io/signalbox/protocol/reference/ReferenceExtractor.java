@@ -7,6 +7,7 @@ import io.signalbox.protocol.access.Team;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.catalog.WorkflowCatalog;
+import io.signalbox.protocol.definition.SettingsType;
 import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.model.RouteNames;
 import io.signalbox.protocol.openapi.OpenApiService;
@@ -265,7 +266,7 @@ public final class ReferenceExtractor {
     names.results().forEach(it -> found.add(kind, condition.part(it.group(1)), Relation.COMPARES));
   }
 
-  /** Reads the tasks of a workflow, and never the data in them. */
+  /** Reads the tasks of a workflow, and no data in them except settings. */
   private void workflow(Place definition) {
     Place use = definition.at("use");
     found.secrets(use.at("secrets"));
@@ -277,6 +278,21 @@ public final class ReferenceExtractor {
       }
     }
     tasks(definition.at("do"), 0);
+    settings(definition.at("settings"));
+    if (definition.value().path("do").size() == 1) {
+      settings(new Place(definition.value().at(SettingsType.STORED_AT), SettingsType.STORED_AT));
+    }
+  }
+
+  /** Settings name people, and their sections name approvers and channels as an approval does. */
+  private void settings(Place settings) {
+    for (Place person : settings.at("people").each()) {
+      found.people(person.part("user:" + person.text().replaceFirst("^user:", "")));
+    }
+    for (Place section : settings.each()) {
+      found.approval(section);
+      found.approvers(section.at("to"));
+    }
   }
 
   private void tasks(Place list, int depth) {

@@ -72,6 +72,7 @@ class ReferenceGraphTest {
           key | {roles: ['r'], scopes: ['memory:knowledge:k:read']} | role r /roles/0, knowledge k /scopes
           grant | {tool: 't', agent: 'a'} | tool t /tool, agent a /agent
           crew | {members: ['a', {person: 'role:r'}], until: {any: [{finish: {tool: 't'}}]}} | agent a /members/0, role r /members/1/person, tool t /until/any/0/finish/tool
+          workflow | {do: [{settings: {set: {people: {a: 'u', b: null}, x: {approvers: ['role:r'], to: ['role:s']}}}}]} | person user:u /do/0/settings/set/people/a, role r /do/0/settings/set/x/approvers/0, role s /do/0/settings/set/x/to/0
           workflow | {document: {metadata: {crew: {manager: 'a'}}}} | agent a /manager
           workflow | {do: [{x: {try: [{y: {call: 'tool', with: {tool: 't'}}}]}}]} | tool t /do/0/x/try/0/y/with/tool
           workflow | {do: [{x: {run: {workflow: {namespace: 'n', name: 'w'}}}}]} | workflow n/w /do/0/x/run/workflow

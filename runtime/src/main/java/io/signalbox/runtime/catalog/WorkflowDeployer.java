@@ -20,6 +20,7 @@ import io.signalbox.protocol.catalog.WorkflowCatalog;
 import io.signalbox.protocol.connection.CredentialReservation;
 import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.definition.SettingsType;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
@@ -267,6 +268,7 @@ final class WorkflowDeployer {
     Database.Work<Saved> save =
         connection -> {
           var ref = definition.ref();
+          Optional<String> loss = findLoss(connection, operation.node(), by.tenant(), definition);
           Saved saved =
               ref.version().equals(AUTO_VERSION)
                   ? storeNumbered(connection, operation.node(), by, text, ref, findings)
@@ -275,12 +277,31 @@ final class WorkflowDeployer {
             var refusal = new Refusal.NotAllowed(reserved.get().describe(), reserved.get().rule());
             throw new RefusalException(refusal.withCode(ErrorCode.PERMISSION_DENIED));
           }
+          if (saved.created() && loss.isPresent()) {
+            throw RefusalException.conflict(loss.get());
+          }
           if (saved.created() && rules.hasSafeDefaults()) {
             Slip.refuse(DefinitionLinter.findSlips(definition, rules));
           }
           return saved;
         };
     return operation.change(by.tenant(), id, save);
+  }
+
+  /** An outdated file of settings must not remove a safeguard that was added since. */
+  private static Optional<String> findLoss(
+      Connection connection, NodeCatalog node, String tenant, WorkflowDefinition definition)
+      throws SQLException {
+    WorkflowRef ref = definition.ref();
+    Optional<SettingsType> type = node.reader.findSettingsType(ref);
+    if (type.isEmpty()) {
+      return Optional.empty();
+    }
+    ResourceRepository.lock(connection, tenant, "workflow", ref.namespace(), ref.name());
+    JsonNode settings = definition.source().at(SettingsType.STORED_AT);
+    return ResourceRepository.findLatest(
+            connection, tenant, "workflow", ref.namespace(), ref.name())
+        .flatMap(it -> type.get().findLoss(it.body().at(SettingsType.STORED_AT), settings));
   }
 
   /** Gives a text that differs from the latest version a number that was never used. */

@@ -93,6 +93,13 @@ public final class DefinitionReader {
     return read(source, DefinitionLimits.DEPLOYED, Optional.empty(), validated);
   }
 
+  /** Returns the type of the settings that a workflow with this name holds, if it holds any. */
+  public Optional<SettingsType> findSettingsType(WorkflowRef ref) {
+    return settings.types().stream()
+        .filter(it -> it.namespace().equals(ref.namespace()) && it.name().equals(ref.name()))
+        .findFirst();
+  }
+
   /** Loads everything that would otherwise delay the first read. */
   public static void warmUp() {
     new DefinitionReader().read(SAMPLE);

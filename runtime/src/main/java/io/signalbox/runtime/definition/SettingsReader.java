@@ -39,7 +39,7 @@ record SettingsReader(List<SettingsType> types) {
 
   /** Settings may also be a single {@code set}, with a schema of their author's choice. */
   private static List<ValidationError> findErrorsInTask(SettingsType type, JsonNode source) {
-    String pointer = "/do/0/settings/set";
+    String pointer = SettingsType.STORED_AT;
     if (source.path("do").size() != 1
         || source.at("/do/0/settings").size() != 1
         || source.path("output").has("as")
