@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  * @param interrupted the last attempt of a call that had to wait for a person after it
  * @param tallies the votes for each rule
  * @param facts the values of facts that the latest request has shown
+ * @param edits read it through {@link CallEdits#of}
  */
 public record CallApprovals(
     Map<String, List<String>> rules,
@@ -37,7 +38,8 @@ public record CallApprovals(
     List<List<String>> guardrails,
     Optional<Attempt> interrupted,
     Map<String, Tally> tallies,
-    Optional<JsonNode> facts) {
+    Optional<JsonNode> facts,
+    Optional<CallEdits> edits) {
 
   private static final CallApprovals NONE =
       new CallApprovals(
@@ -47,6 +49,7 @@ public record CallApprovals(
           List.of(),
           Optional.empty(),
           Map.of(),
+          Optional.empty(),
           Optional.empty());
 
   /** The key of a call, and the number of its dispatches. */
@@ -141,7 +144,9 @@ public record CallApprovals(
               .interrupting(attempt.or(this::interrupted))
               .showing(it.details().optional(ApprovalView.FACTS_FIELD));
       case RunEvent.ApprovalDecided it when work instanceof TaskState.Approving(var approval) ->
-          (it.arguments().isPresent() ? afterEdit(approval) : this).afterVote(approval);
+          (it.arguments().isPresent() ? afterEdit(approval) : this)
+              .afterVote(approval)
+              .withEdits(CallEdits.after(edits, it, approval));
       case RunEvent.GrantUsed it ->
           plus(List.of(it.rule()), List.of(), Optional.of(it.argumentsHash()), Tally.ONE);
       case RunEvent.CallAnswered it when it.answer().equals("confirmed") ->
@@ -172,7 +177,10 @@ public record CallApprovals(
             execution.work() instanceof TaskState.Approving(ApprovalView approval)
                 ? earlier.afterEdit(approval).interrupting(Optional.empty())
                 : NONE;
-        next = next.put(execution.withApprovals(Optional.of(kept)));
+        next =
+            next.put(
+                execution.withApprovals(
+                    Optional.of(kept.withEdits(earlier.edits.map(CallEdits::inFork)))));
       }
     }
     return next;
@@ -190,7 +198,8 @@ public record CallApprovals(
         // An edited call no longer continues that of another task or run.
         interrupted.filter(it -> it.key().equals(approval.id())),
         Map.of(),
-        facts);
+        facts,
+        edits);
   }
 
   private CallApprovals afterVote(ApprovalView approval) {
@@ -216,7 +225,8 @@ public record CallApprovals(
                   guardrails,
                   interrupted,
                   tallies,
-                  facts);
+                  facts,
+                  edits);
     };
   }
 
@@ -241,7 +251,7 @@ public record CallApprovals(
     List<List<String>> reviews = new ArrayList<>(guardrails);
     reviews.add(report.askingGuardrails());
     return new CallApprovals(
-        rules, argumentsHash, Optional.empty(), reviews, interrupted, tallies, facts);
+        rules, argumentsHash, Optional.empty(), reviews, interrupted, tallies, facts, edits);
   }
 
   private CallApprovals plus(
@@ -252,21 +262,28 @@ public record CallApprovals(
       all.put(name, approvers);
       counts.put(name, tally);
     }
-    return new CallApprovals(all, hash, cleared, guardrails, interrupted, counts, facts);
+    return new CallApprovals(all, hash, cleared, guardrails, interrupted, counts, facts, edits);
   }
 
   private CallApprovals withOnly(List<String> names) {
     Map<String, List<String>> kept = new HashMap<>();
     names.forEach(it -> kept.put(it, rules.getOrDefault(it, List.of())));
-    return new CallApprovals(kept, argumentsHash, cleared, guardrails, interrupted, tallies, facts);
+    return new CallApprovals(
+        kept, argumentsHash, cleared, guardrails, interrupted, tallies, facts, edits);
   }
 
   private CallApprovals interrupting(Optional<Attempt> attempt) {
-    return new CallApprovals(rules, argumentsHash, cleared, guardrails, attempt, tallies, facts);
+    return new CallApprovals(
+        rules, argumentsHash, cleared, guardrails, attempt, tallies, facts, edits);
   }
 
   private CallApprovals showing(Optional<JsonNode> values) {
     return new CallApprovals(
-        rules, argumentsHash, cleared, guardrails, interrupted, tallies, values);
+        rules, argumentsHash, cleared, guardrails, interrupted, tallies, values, edits);
+  }
+
+  private CallApprovals withEdits(Optional<CallEdits> next) {
+    return new CallApprovals(
+        rules, argumentsHash, cleared, guardrails, interrupted, tallies, facts, next);
   }
 }

@@ -11,7 +11,9 @@ import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.policy.Policy;
+import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
@@ -220,6 +222,67 @@ class ApprovalConditionsTest {
     assertThat(next.approvers()).containsExactly("user:cy");
     assertThat(next.details().at("/lastEdit/by").asText()).isEqualTo("user:ann");
     assertThat(next.details().at("/lastEdit/before/amount").asInt()).isEqualTo(900);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anEditorIsBarredIfNewRulesVoidTheApprovalOfASuspendedRun(boolean safe) {
+    RunSimulator play = control(startWithOneVote(safe), RunCommand.Verb.SUSPEND);
+    assertThat(edit(play, "{'order':1,'amount':200}").refusal).isEmpty();
+    control(require(play, 2, "role:staff"), RunCommand.Verb.RESUME);
+    assertThat(open(play).approvals()).isZero();
+    assertThat(vote(play, "ann").refusal.isPresent()).isEqualTo(safe);
+  }
+
+  private static RunSimulator control(RunSimulator play, RunCommand.Verb verb) {
+    return play.give(new RunInput.Control(verb, "user:ada", Optional.empty(), Optional.empty()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFreezeBetweenTwoRequestsDoesNotHideTheEditor(boolean safe) {
+    RunSimulator play = startWithOneVote(safe);
+    play.limits =
+        new TenantLimits(
+            List.of(),
+            List.of(new Freeze("f1", Freeze.TOOL, "pay", "drill", "user:ada", Instant.EPOCH)));
+    require(edit(play, "{'order':1,'amount':200}").crash(), 2, "role:staff");
+    play.limits = TenantLimits.NONE;
+    assertThat(open(play.pass(Duration.ofSeconds(1))).details().at("/lastEdit/by").asText())
+        .isEqualTo("user:ann");
+    assertThat(vote(play, "ann").refusal.isPresent()).isEqualTo(safe);
+    assertThat(approve(play, "bob").sent()).hasSize(safe ? 0 : 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anEditorDoesNotReviewTheCallForAGuardrail(boolean safe) {
+    RunSimulator play = holdByGuardrail(edit(startWithOneVote(safe), "{'order':1,'amount':200}"));
+    assertThat(vote(play, "ann").refusal.isPresent()).isEqualTo(safe);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aGuardrailsReviewerDoesNotApproveTheirOwnEdit(boolean safe) {
+    RunSimulator play = holdByGuardrail(approve(startWithOneVote(safe), "bob"));
+    ApprovalView next = open(edit(play, "{'order':1,'amount':200}"));
+    assertThat(next.termsOrDefault().rules()).containsExactly("tool-approvers");
+    assertThat(next.details().has("lastEdit")).isFalse();
+    assertThat(vote(play, "ann").refusal.isPresent()).isEqualTo(safe);
+  }
+
+  private static RunSimulator startWithOneVote(boolean safe) {
+    RunSimulator play = require(paying(""), 1, "role:staff");
+    return (safe ? play.safeDefaults() : play).start("{}");
+  }
+
+  private static RunSimulator holdByGuardrail(RunSimulator play) {
+    var held =
+        new GuardrailReport(GuardrailReport.Verdict.HELD, List.of(), List.of("role:staff"), 1);
+    Outcome refused = new Outcome.Failed("authorization", 403, "held", Optional.empty());
+    return play.give(
+        new RunInput.Performed(
+            play.lastSent().key(), 1, refused, Optional.of(held), Optional.empty()));
   }
 
   @Test

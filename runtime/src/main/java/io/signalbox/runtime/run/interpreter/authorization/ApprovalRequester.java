@@ -23,6 +23,7 @@ import io.signalbox.runtime.policy.PolicyCheckResult;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.ApprovalEventApplier;
+import io.signalbox.runtime.run.state.CallEdits;
 import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.LocalCallHolds;
 import io.signalbox.runtime.run.state.RepairState;
@@ -33,7 +34,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Records every request for an approval, and revises an open one when its rules have changed. */
 public record ApprovalRequester(DecisionContext context) {
@@ -231,13 +231,18 @@ public record ApprovalRequester(DecisionContext context) {
     steps.stream()
         .limit(open.map(ApprovalView::escalated).orElse(0))
         .forEach(it -> asked.addAll(it.to()));
-    ApprovalTerms shown = question.shown();
+    // An edit counts as a vote in its own request, and the safe defaults bar its author from
+    // others.
+    ApprovalTerms shown =
+        open.isEmpty() && context.state().startInfo().safeguards().isPresent()
+            ? question.shown().barring(CallEdits.of(execution).spent())
+            : question.shown();
     var terms =
         new ApprovalTerms(
             conditions.rules(),
             shown.granted(),
             policy.reasonRequired(),
-            barred(execution, question, conditions),
+            barred(execution, question, shown, conditions),
             policy.delegable(),
             shown.why(),
             shown.schema());
@@ -279,8 +284,11 @@ public record ApprovalRequester(DecisionContext context) {
 
   /** The people behind a run never decide for it, except on a question. No revision lifts a bar. */
   private List<String> barred(
-      TaskExecution execution, Question question, ApprovalConditions conditions) {
-    List<String> all = new ArrayList<>(question.shown().neverBy());
+      TaskExecution execution,
+      Question question,
+      ApprovalTerms shown,
+      ApprovalConditions conditions) {
+    List<String> all = new ArrayList<>(shown.neverBy());
     all.addAll(conditions.neverBy());
     if (!isQuestion(question)) {
       context
@@ -311,12 +319,7 @@ public record ApprovalRequester(DecisionContext context) {
     ObjectNode details = details(tool, agent, approvals).setAll(furtherDetails);
     new UserRequestRecorder(context).recordIn(details, execution, tool);
     // The approvers of the call's next request must know who changed its arguments.
-    if (execution.work() instanceof TaskState.Approving(ApprovalView previous)) {
-      previous
-          .details()
-          .optional(ApprovalView.LAST_EDIT_FIELD)
-          .ifPresent(it -> details.set(ApprovalView.LAST_EDIT_FIELD, it));
-    }
+    CallEdits.of(execution).last().ifPresent(it -> details.set(ApprovalView.LAST_EDIT_FIELD, it));
     if (execution.asked().isEmpty()
         && tool.risk() != ToolRisk.READ
         && context
@@ -350,11 +353,6 @@ public record ApprovalRequester(DecisionContext context) {
       }
       title = declared.path("title").asText(title);
     }
-    ApprovalTerms shown = shown(granted, Optional.of(reasons(approvals)), Optional.empty());
-    if (execution.work() instanceof TaskState.Approving(ApprovalView previous)
-        && context.state().startInfo().safeguards().isPresent()) {
-      shown = shown.barring(editorsOf(previous));
-    }
     request(
         execution,
         new Question(
@@ -364,28 +362,8 @@ public record ApprovalRequester(DecisionContext context) {
             Optional.of(arguments),
             Optional.of(tool.risk().text()),
             context.requester(),
-            shown),
+            shown(granted, Optional.of(reasons(approvals)), Optional.empty())),
         conditions);
-  }
-
-  /**
-   * Returns the editors of a call who have given their one approval. A retry starts from the edited
-   * arguments, so the editor of an earlier attempt has given it once they have approved again.
-   */
-  private static List<String> editorsOf(ApprovalView previous) {
-    List<String> spent = new ArrayList<>();
-    previous.terms().ifPresent(it -> spent.addAll(it.neverBy()));
-    previous.decisions().forEach(it -> spent.add(it.by()));
-    Stream<String> earlier =
-        previous
-            .details()
-            .path(ApprovalView.EARLIER_DECISIONS_FIELD)
-            .valueStream()
-            .filter(it -> it.has("arguments") && previous.tool().isPresent())
-            .map(it -> it.path("by").asText())
-            .filter(spent::contains);
-    String last = previous.details().path(ApprovalView.LAST_EDIT_FIELD).path("by").textValue();
-    return Stream.concat(Stream.ofNullable(last), earlier).distinct().toList();
   }
 
   private static JsonNode reasons(List<PolicyCheckResult.RequireApproval> approvals) {
