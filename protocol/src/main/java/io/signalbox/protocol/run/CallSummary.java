@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -17,6 +18,7 @@ import java.util.regex.Pattern;
  * @param arguments the arguments as the task requested them, before any approver's edit
  * @param result absent if the call may have taken effect, but has no result that can be used
  * @param runs for an awaited child, its id and those of the children that it replaced
+ * @param review present for an approval task that a child with the safe defaults passes on
  */
 public record CallSummary(
     String key,
@@ -26,7 +28,8 @@ public record CallSummary(
     String target,
     JsonNode arguments,
     Optional<JsonNode> result,
-    List<String> runs) {
+    List<String> runs,
+    Optional<Review> review) {
   public static final String EMIT = "emit";
   public static final String LISTEN = "listen";
   public static final String APPROVAL = "approval";
@@ -38,6 +41,18 @@ public record CallSummary(
   public static final String SETTLED_BY = "retry";
 
   private static final Pattern LIST_INDEX = Pattern.compile("/\\d+/");
+
+  /**
+   * The limits that still apply when a new child reuses an approval. Format level 12.
+   *
+   * @param editors the people who have changed the task's data
+   * @param approvedTools the digests of the tools that the old child's own approvals covered
+   */
+  public record Review(List<String> editors, Optional<Map<String, String>> approvedTools) {
+    public Review {
+      editors = List.copyOf(editors);
+    }
+  }
 
   public CallSummary {
     runs = List.copyOf(runs);
@@ -67,7 +82,8 @@ public record CallSummary(
 
   /** Returns the stand-in for the calls of a run whose history cannot be read in full. */
   public static CallSummary unknown(String run) {
-    return new CallSummary(run, "", "", "", UNKNOWN, Json.object(), Optional.empty(), List.of());
+    return new CallSummary(
+        run, "", "", "", UNKNOWN, Json.object(), Optional.empty(), List.of(), Optional.empty());
   }
 
   public boolean calls(CallKind kind) {
@@ -80,15 +96,16 @@ public record CallSummary(
   }
 
   public CallSummary within(String other) {
-    return new CallSummary(key, other, path, task, target, arguments, result, runs);
+    return new CallSummary(key, other, path, task, target, arguments, result, runs, review);
   }
 
   public CallSummary at(String otherPath, String otherTask) {
-    return new CallSummary(key, scope, otherPath, otherTask, target, arguments, result, runs);
+    return new CallSummary(
+        key, scope, otherPath, otherTask, target, arguments, result, runs, review);
   }
 
   public CallSummary withResult(Optional<JsonNode> other) {
-    return new CallSummary(key, scope, path, task, target, arguments, other, runs);
+    return new CallSummary(key, scope, path, task, target, arguments, other, runs, review);
   }
 
   /** Returns the call with nothing that a retry could reuse or take over. */
@@ -97,6 +114,10 @@ public record CallSummary(
   }
 
   public CallSummary withRuns(List<String> others) {
-    return new CallSummary(key, scope, path, task, target, arguments, result, others);
+    return new CallSummary(key, scope, path, task, target, arguments, result, others, review);
+  }
+
+  public CallSummary withReview(Optional<Review> other) {
+    return new CallSummary(key, scope, path, task, target, arguments, result, runs, other);
   }
 }

@@ -21,6 +21,7 @@ import io.signalbox.runtime.run.state.ListenEventApplier;
 import io.signalbox.runtime.run.state.ReceivedEvents;
 import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.RunSafeguards;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -159,7 +160,8 @@ public final class WriteHistory {
           find(it.key()).ifPresent(entry -> entry.isKept = true);
       case RunEvent.CallSettled it when it.settledBy().equals(CallSummary.SETTLED_BY) ->
           AttemptHistory.find(before, it.id(), it.key())
-              .ifPresent(earlier -> add(it.id(), earlier.call(), true));
+              .ifPresent(
+                  earlier -> add(it.id(), earlier.call().withReview(Optional.empty()), true));
       case RunEvent.CallSettled it ->
           find(it.key())
               .or(() -> Optional.ofNullable(byExecution.get(it.id())))
@@ -295,7 +297,8 @@ public final class WriteHistory {
   }
 
   private static CallSummary call(String key, String target, JsonNode arguments) {
-    return new CallSummary(key, "", "", "", target, arguments, Optional.empty(), List.of());
+    return new CallSummary(
+        key, "", "", "", target, arguments, Optional.empty(), List.of(), Optional.empty());
   }
 
   /** Records that the call now belongs to this task execution, or to the root if inherited. */
@@ -439,7 +442,7 @@ public final class WriteHistory {
                 || (getsEvents && correlatedListeners.contains(it.listener));
     return withUnused(entries(0, "").filter(isInherited).map(this::usable)).stream()
         .filter(it -> isSameVersion || !it.target().equals(CallSummary.APPROVAL))
-        .map(it -> it.within(""))
+        .map(it -> RunSafeguards.forSuccessor(state.startInfo(), it.within("")))
         .toList();
   }
 }

@@ -93,7 +93,8 @@ public record CallRecord(
         open.map(it -> CallSummary.targetOf(it.kind(), it.target())).orElse(""),
         open.map(TaskState.Calling::arguments).orElseGet(Json::object),
         Optional.empty(),
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 
   /** Returns what a retry must know about an execution that ends early. */

@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.state;
 
 import com.google.common.collect.Maps;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.ListenSpec;
 import io.signalbox.protocol.run.ParentRun;
@@ -71,6 +72,23 @@ public record RunSafeguards(
     return run.parent().flatMap(ParentRun::safeguards).map(ParentRun.Safeguards::eventsSince);
   }
 
+  /** Adds its editors and its tools to an approval that passes to the child after this run. */
+  public static CallSummary forSuccessor(RunStartInfo run, CallSummary call) {
+    if (!call.target().equals(CallSummary.APPROVAL) || call.review().isPresent()) {
+      return call;
+    }
+    // The new child gets what its parent has approved from the parent, which may have asked again.
+    var inherited =
+        run.parent().flatMap(ParentRun::safeguards).flatMap(ParentRun.Safeguards::approvedTools);
+    return call.withReview(
+        run.safeguards()
+            .map(
+                it ->
+                    new CallSummary.Review(
+                        it.editors.getOrDefault(call.task(), Set.of()).stream().sorted().toList(),
+                        it.approvedTools.filter(_ -> !it.approvedTools.equals(inherited)))));
+  }
+
   RunSafeguards inFork(boolean restarts) {
     return new RunSafeguards(
         neverBy, editors, Map.of(), approvedTools.filter(_ -> !restarts), firstListens);
@@ -118,23 +136,33 @@ public record RunSafeguards(
               && approval.tool().isEmpty()
               && HoldReason.of(approval) != HoldReason.Review.QUESTION ->
           Optional.of(afterVote(it));
+      case RunEvent.CallSettled it when it.settledBy().equals(CallSummary.SETTLED_BY) ->
+          AttemptHistory.find(before, it.id(), it.key())
+              .flatMap(earlier -> earlier.call().review())
+              .map(review -> afterReview(it.task(), review.editors(), review.approvedTools()));
       default -> Optional.empty(); // No other event concerns the safe defaults.
     };
   }
 
   private RunSafeguards afterVote(RunEvent.ApprovalDecided event) {
-    Set<String> people = new HashSet<>(editors.getOrDefault(event.task(), Set.of()));
-    event
-        .arguments()
-        .ifPresent(_ -> people.addAll(List.of(event.vote().by(), event.vote().approver())));
     boolean isGranted = event.settled() && event.vote().decision().equals("approve");
+    return afterReview(
+        event.task(),
+        event.arguments().isPresent()
+            ? List.of(event.vote().by(), event.vote().approver())
+            : List.of(),
+        Optional.ofNullable(requestedTools.get(event.id())).filter(_ -> isGranted));
+  }
+
+  private RunSafeguards afterReview(
+      String task, List<String> newEditors, Optional<Map<String, String>> grantedTools) {
+    Set<String> people = new HashSet<>(editors.getOrDefault(task, Set.of()));
+    people.addAll(newEditors);
     return new RunSafeguards(
         neverBy,
-        people.isEmpty() ? editors : plus(editors, event.task(), Set.copyOf(people)),
+        people.isEmpty() ? editors : plus(editors, task, Set.copyOf(people)),
         requestedTools,
-        Optional.ofNullable(requestedTools.get(event.id()))
-            .filter(_ -> isGranted)
-            .or(() -> approvedTools),
+        grantedTools.or(() -> approvedTools),
         firstListens);
   }
 

@@ -7,6 +7,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.ForkRun;
 import io.signalbox.protocol.run.InheritedCalls;
@@ -16,6 +19,8 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.ReplacedChildRuns;
@@ -24,6 +29,7 @@ import io.signalbox.runtime.run.state.RunState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -470,6 +476,70 @@ class ReplacedChildRunsTest {
   }
 
   @Test
+  void theEditorOfAReusedApprovalStaysBarredInTheNewChild() {
+    RunSimulator next = heirOfEditedApproval("bank");
+    var request = next.facts(RunEvent.ApprovalRequested.class).getFirst();
+    assertThat(request.tool()).contains("pay");
+    assertThat(next.decide(request.approvalId(), "approve", "user:bob", "boss").sent()).isEmpty();
+    assertThat(next.decide(request.approvalId(), "approve", "user:cy", "boss").sent()).hasSize(1);
+  }
+
+  @Test
+  void aReusedApprovalCoversNoChangedToolUntilItsTaskIsRetried() {
+    RunSimulator next = heirOfEditedApproval("elsewhere");
+    assertThat(next.facts(RunEvent.ApprovalRequested.class)).isEmpty();
+    assertThat(next.facts(RunEvent.RunFaulted.class).getFirst().error().rule())
+        .contains("tool-changed");
+    next.give(
+        new RunInput.Control(
+            RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.of("/do/0/ask")));
+    for (int i = 0; i < 2; i++) {
+      String approval = next.facts(RunEvent.ApprovalRequested.class).getLast().approvalId();
+      next.decide(approval, "approve", "user:cy", "boss");
+    }
+    assertThat(next.sent()).hasSize(1);
+  }
+
+  /** Returns a child with the safe defaults whose predecessor's approval covered the bank. */
+  private static RunSimulator heirOfEditedApproval(String address) {
+    RunSimulator old =
+        reviewingChild("bank", Optional.empty())
+            .edit("r1-2", Optional.of("{\"a\":2}"), Optional.empty(), "user:bob", "boss");
+    var writes = new WriteHistory();
+    old.facts(RunEvent.class).forEach(it -> writes.apply(it, old.now));
+    InheritedCalls calls =
+        ReplacedChildRuns.export("r0", old.state)
+            .keeping(writes.forSuccessor("r0", old.state.startInfo().digest()), Optional.empty());
+    return reviewingChild(address, Optional.of(calls)).crash();
+  }
+
+  private static RunSimulator reviewingChild(String address, Optional<InheritedCalls> inherited) {
+    RunSimulator child =
+        RunSimulator.of(
+            """
+            - ask: {call: approval, with: {title: Pay, approvers: ['role:boss'], data: {a: 9}}}
+            - pay: {call: tool, with: {tool: pay, arguments: '${ .data }'}}
+            """);
+    var author = new Principal("default", "user:ada", Set.of(Role.ADMIN), false);
+    child.definition = child.definition.deployedBy(Optional.of(WorkflowAuthor.of(author, true)));
+    return child
+        .safeDefaults()
+        .tool(
+            new ToolDefinition(
+                "pay",
+                "http",
+                "Pays.",
+                Json.object(),
+                Optional.empty(),
+                ToolRisk.WRITE,
+                OnUnknownOutcome.ASK,
+                Duration.ofSeconds(30),
+                List.of("role:boss"),
+                Json.object().put("url", address)))
+        .give(new RunInput.Start(order(parent(TIMED, false)), "", Optional.empty(), inherited));
+  }
+
+  @Test
   void aTryDoesNotBypassTheQuestionAboutAKeptWrite() {
     var paid =
         new CallSummary(
@@ -480,7 +550,8 @@ class ReplacedChildRunsTest {
             "tool pay",
             Json.object().put("a", 1),
             Optional.of(Json.object()),
-            List.of());
+            List.of(),
+            Optional.empty());
     InheritedCalls calls =
         ReplacedChildRuns.export("r0", RunState.UNSTARTED).keeping(List.of(paid), Optional.empty());
     for (int attempt = 0; attempt < 2; attempt++) {
