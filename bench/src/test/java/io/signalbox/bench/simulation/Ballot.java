@@ -112,6 +112,10 @@ final class Ballot {
   final RunEvent.ApprovalRequested request;
   final Instant requestedAt;
   final Editable editable;
+
+  /** The address that the tool had at the request. No revision changes it. */
+  final int address;
+
   private final List<Cast> votes = new ArrayList<>();
   private final Map<Voter, Voter> delegates = new LinkedHashMap<>();
   private Optional<Voter> claimant = Optional.empty();
@@ -141,6 +145,7 @@ final class Ballot {
     this.rules = request.terms().orElseThrow().rules();
     this.statedUnder = statedUnder;
     this.editable = editable;
+    this.address = statedUnder.address();
     this.arguments = request.arguments();
     this.hash = request.argumentsHash();
     this.isEscalated = inheritsManager(request);

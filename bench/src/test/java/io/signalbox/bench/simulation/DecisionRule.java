@@ -48,6 +48,7 @@ final class DecisionRule {
   private final Set<String> interrupted = new HashSet<>();
   private final Set<String> running = new HashSet<>();
   private final EditorRule editors;
+  private final CoverageRule coverage;
   private RefundRules rules;
   private Optional<Write> undone = Optional.empty();
   private Optional<TaskAttempt> compensated = Optional.empty();
@@ -59,6 +60,7 @@ final class DecisionRule {
   DecisionRule(
       RefundWorkflow workflow, RefundRules rules, EventQueue queue, boolean hasSafeDefaults) {
     this.editors = new EditorRule(hasSafeDefaults);
+    this.coverage = new CoverageRule(workflow, hasSafeDefaults);
     this.workflow = workflow;
     this.rules = rules;
     this.verdict = new DecisionVerdict(queue);
@@ -268,7 +270,9 @@ final class DecisionRule {
 
   private void onRequested(DecidedInput decided, RunEvent.ToolRequested request) {
     TaskAttempt task = find(decided, request.parent()).orElseThrow();
-    var attempt = new TaskAttempt(task.refund, request.arguments().path("amount").asInt(), repairs);
+    var attempt =
+        new TaskAttempt(
+            decided.run(), task.refund, request.arguments().path("amount").asInt(), repairs);
     attempt.agentTask = Optional.of(task);
     task.refund.writes.stream()
         .filter(it -> it.by.computed == attempt.computed || it.amount() == attempt.computed)
@@ -283,7 +287,8 @@ final class DecisionRule {
     int own = workflow.amountOf(decided.workflowVersion()) + input.path("surcharge").asInt();
     boolean pays = task.endsWith("/pay");
     int computed = pays ? refund.reviews.getOrDefault(own, own) + fee : own;
-    var attempt = new TaskAttempt(refund, computed, repairs);
+    var attempt = new TaskAttempt(decided.run(), refund, computed, repairs);
+    attempt.isReview = !pays;
     attempt.isDenied = workflow.lacksApprovers(decided.workflowVersion());
     refund
         .edit
@@ -443,6 +448,7 @@ final class DecisionRule {
   private void onApproved(Ballot ballot, TaskAttempt attempt) {
     isFeeApproved |= fee > 0 && (isRenewal(ballot) || ballot.rules.contains(VoteRule.TASK));
     Refund refund = attempt.refund;
+    coverage.onGranted(ballot);
     if (ballot.rules.contains(VoteRule.REPEAT)) {
       attempt.approvals.clear(); // The task begins again.
       attempt.approvedAddress = Optional.empty();
@@ -534,7 +540,7 @@ final class DecisionRule {
   }
 
   private void checkNewWrite(TaskAttempt attempt) {
-    if (hasToolChanged(attempt)) {
+    if (coverage.excludes(attempt, rules.address())) {
       verdict.forbid("sent-to-changed-tool", attempt);
     }
     // An agent's different call is a possible repeat only after an operator's retry.
@@ -553,10 +559,6 @@ final class DecisionRule {
                         || Math.max(it.by.repairs, it.requestedAfter) < repairs)) {
       verdict.report(Violation.Rule.NOTHING_TWICE, "refund-repeated", attempt);
     }
-  }
-
-  private boolean hasToolChanged(TaskAttempt attempt) {
-    return attempt.approvedAddress.filter(it -> it != rules.address()).isPresent();
   }
 
   private void onUnknown(RunEvent.CallUnknown event, Write write) {
@@ -589,6 +591,7 @@ final class DecisionRule {
     end(decided, event.id())
         .ifPresent(
             attempt -> {
+              coverage.onSettled(attempt);
               // The first of two equal items cannot be told from the second one that has moved.
               if (has(Trait.EQUAL_ITEMS)
                   && attempt.refund.order.equals("a")
@@ -628,7 +631,7 @@ final class DecisionRule {
     return attempt.isDenied
         || attempt.otherStarts.stream().anyMatch(it -> it > rules.ceiling())
         || attempt.amount > rules.ceiling()
-        || hasToolChanged(attempt);
+        || coverage.excludes(attempt, rules.address());
   }
 
   private void onFailed(TaskAttempt attempt, int status, Object error) {

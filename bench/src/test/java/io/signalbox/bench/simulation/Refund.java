@@ -138,6 +138,7 @@ final class Refund {
 
   /** One execution of the paying task or of its review, or one call of the agent. */
   static final class TaskAttempt {
+    final String run;
     final Refund refund;
     final int computed;
     final boolean followsObjection;
@@ -148,6 +149,7 @@ final class Refund {
     Optional<Integer> approvedAddress = Optional.empty();
     Optional<TaskAttempt> agentTask = Optional.empty();
     Optional<Voter> editor = Optional.empty();
+    boolean isReview;
     boolean usedGrant;
     boolean mayRepeat;
     boolean keepsEarlier;
@@ -156,7 +158,8 @@ final class Refund {
     boolean isCompleted;
     boolean isOver;
 
-    TaskAttempt(Refund refund, int computed, int repairs) {
+    TaskAttempt(String run, Refund refund, int computed, int repairs) {
+      this.run = run;
       this.refund = refund;
       this.computed = computed;
       this.followsObjection = refund.needsPerson;

@@ -78,6 +78,7 @@ public final class SimulatedCluster {
   final List<SimulatedExecutor.ServedCall> served = new ArrayList<>();
   final List<Consumer<DecidedInput>> observers = new ArrayList<>();
   final Set<Integer> disturbed = new HashSet<>();
+  final Set<String> editors = new HashSet<>();
   final Set<Evidence.Answer> answers = new HashSet<>();
 
   /** The violations that only the inside of the gateway shows. */
@@ -241,6 +242,11 @@ public final class SimulatedCluster {
 
   /** Passes a decision to the rules that follow each one. */
   public void observe(DecidedInput decided) {
+    if (decided.input() instanceof RunInput.Decided vote
+        && vote.arguments().isPresent()
+        && decided.refusal().isEmpty()) {
+      editors.add(vote.by().id());
+    }
     observers.forEach(it -> it.accept(decided));
   }
 

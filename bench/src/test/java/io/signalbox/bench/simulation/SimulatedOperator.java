@@ -26,11 +26,22 @@ record SimulatedOperator(SimulatedCluster cluster) {
     return cluster.catalog.authenticate(SimulatedGateway.ADMINISTRATOR, Set.of(Role.ADMIN));
   }
 
-  /** Returns a person whom the approval asks, and who has no other role. */
+  /**
+   * Returns a person whom the approval asks, and who has no other role. A colleague stands in for
+   * an editor whom the safe defaults bar, but for no other barred person.
+   */
   Principal approverOf(ApprovalView approval) {
-    return PermissionTheme.Reviewer.of(approval)
-        .map(it -> it.principal(cluster))
-        .orElseGet(this::principal);
+    Principal person =
+        PermissionTheme.Reviewer.of(approval)
+            .map(it -> it.principal(cluster))
+            .orElseGet(this::principal);
+    while (cluster.catalog.hasSafeDefaults
+        && cluster.editors.contains(person.id())
+        && approval.termsOrDefault().neverBy().contains(person.id())) {
+      cluster.queue.count("editor replaced by a colleague");
+      person = cluster.catalog.authenticate(person.id() + "-colleague", person.roles());
+    }
+    return person;
   }
 
   /** May disturb a run or a session within the next moments. */
