@@ -41,10 +41,10 @@ final class WhyCommand extends ServerCommand {
     }
     long similarCount = diagnosis.at("/alike/count").asLong();
     if (similarCount > 0) {
+      boolean hasFailed = diagnosis.path("state").asText().equals("failed");
       out.println(
-          similarCount == 1
-              ? "One other run failed in the same way."
-              : similarCount + " other runs failed in the same way.");
+          similarCount == 1 ? "One other run" : similarCount + " other runs",
+          hasFailed ? " failed in the same way." : " had the same problem.");
     }
     out.println(AnsiStyle.BOLD.apply("Next: "), diagnosis.path("next").asText());
     return 0;

@@ -13,6 +13,14 @@ class WhyCommandTest {
       """;
 
   @Test
+  void theOtherRunsOfARunThatHasNotFailedAreNotSaidToHaveFailed() throws Exception {
+    String stuck = FOUND.replace("\"state\":\"failed\"", "\"state\":\"stuck\"");
+    try (CliHarness server = new CliHarness().at("/v1/runs/r1/diagnosis", 200, stuck)) {
+      assertThat(server.run("why", "r1").out()).contains("3 other runs had the same problem.");
+    }
+  }
+
+  @Test
   void theCauseAndWhatToDoAreSaidInPlainSentences() throws Exception {
     try (CliHarness server =
         new CliHarness()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.runtime.storage.Sql;
 import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -164,6 +165,12 @@ class ForgedKeysJourney {
             id -> !id.isEmpty());
     admin.post("/v1/approvals/" + approval + "/decisions", "{decision: approve}").problem(403);
     assertThat(admin.run(run).path("status").asText()).isEqualTo("waiting");
+    String backdate = "update approval_view set requested_at = now() - interval '10 seconds'";
+    DATABASE.database().callOrRefuse(it -> Sql.update(it, backdate));
+    Eventually.get(
+        "the lack of another administrator is reported",
+        () -> admin.get("/v1/problems?workflow=journey/asks").json().findValuesAsText("code"),
+        codes -> codes.contains("no_approver"));
     // nor does a key that calls itself so make a local administrator
     Client namesake = admin.keyFor("user:admin", "admin");
     namesake.post("/v1/approvals/" + approval + "/decisions", "{decision: approve}").problem(403);

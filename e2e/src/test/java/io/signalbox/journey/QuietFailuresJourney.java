@@ -302,7 +302,12 @@ class QuietFailuresJourney {
     for (String name : List.of("vacant", "vacant", "short", "staffed")) {
       admin.waiting(admin.start(name, ""), "approval");
     }
-    // The admin key has only the first role, and could not decide a run of its own.
+    // The generated admin key may decide its own request, but it has only one vote.
+    admin.deploy("own", ASK.formatted("'role:admin'", 1));
+    admin.deploy("pair", ASK.formatted("'role:admin'", 2));
+    admin.waiting(admin.start("own", ""), "approval");
+    admin.waiting(admin.start("pair", ""), "approval");
+    // The admin key has only the first role.
     admin.deploy("operated", ASK.formatted("'role:gateway-operator'", 1));
     admin.deploy("unoperated", ASK.formatted("'role:operator'", 1));
     Client member = admin.keyFor("user:mia", "");
@@ -321,7 +326,7 @@ class QuietFailuresJourney {
     problems.sql(
         "update approval_view set requested_at = now() - interval '10 seconds'; update schedule set last_at = now() - interval '6 minutes' where kind = 'after'");
 
-    for (String name : List.of("vacant", "short", "unoperated", "blocked")) {
+    for (String name : List.of("vacant", "short", "pair", "unoperated", "blocked")) {
       problems.await("workflow=journey/" + name, it -> it.has("openedAt"));
     }
     assertThat(
@@ -335,6 +340,15 @@ class QuietFailuresJourney {
         .containsExactly(1L, 1L, 1L, 0L, 0L, 0L);
     assertThat(problems.list("workflow=journey/vacant&overview=true").toString())
         .contains("Too few people can decide for role:");
+    assertThat(problems.list("workflow=journey/own")).isEmpty();
+
+    // Runs that wait for the same approver have not failed.
+    problems.await("workflow=journey/vacant", it -> it.path("runs").asInt() == 2);
+    JsonNode vacant = admin.get("/v1/runs?namespace=journey&workflow=vacant").json();
+    String path = "/v1/runs/" + vacant.at("/items/0/id").asText() + "/diagnosis";
+    JsonNode diagnosis = admin.get(path).expect(200).json();
+    assertThat(diagnosis.path("problems")).hasSize(1);
+    assertThat(diagnosis.at("/alike/count").asInt(-1)).isZero();
   }
 
   private void publish(String type) throws Exception {

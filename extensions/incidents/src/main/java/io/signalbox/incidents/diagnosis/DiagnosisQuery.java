@@ -67,20 +67,30 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
 
   private static final String OCCURRENCES =
       """
-      select p.id, p.kind, p.target, case when p.openings > 0 and o.at >= cast(p.evidence #>> '{onset,since}' as timestamptz)
+      select p.id, p.kind, p.target, p.code in ('no_approver', 'blocked_schedule') as is_wait,
+        case when p.openings > 0 and o.at >= cast(p.evidence #>> '{onset,since}' as timestamptz)
         then p.evidence -> 'suspects' end as suspects
       from problem_occurrence o join problem p on p.id = o.problem where o.tenant = ? and o.run = ? and p.code <> 'taint_hold'
       order by p.openings = 0, p.kind in ('fallback', 'latency', 'cost'), o.at desc
       """;
 
-  /** A problem of the run, with its suspects if the run is part of its latest opening. */
+  /**
+   * A problem of the run, with its suspects if the run is part of its latest opening.
+   *
+   * @param isWait whether the problem's runs only waited, and did not fail
+   */
   private record Membership(
-      String problem, ProblemKind kind, String target, Optional<List<Change>> suspects) {
+      String problem,
+      ProblemKind kind,
+      String target,
+      boolean isWait,
+      Optional<List<Change>> suspects) {
     static Membership read(ResultSet row) throws SQLException {
       return new Membership(
           row.getString("id"),
           ProblemKind.parse(row.getString("kind")),
           row.getString("target"),
+          row.getBoolean("is_wait"),
           Sql.optionalText(row, "suspects").map(it -> List.of(Sql.parseJson(it, Change[].class))));
     }
   }
@@ -176,7 +186,7 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
     List<String> ids = problems.stream().map(Membership::problem).toList();
     RunDiagnosis found =
         RunDiagnoser.diagnose(history, definition, Alike.NONE, now)
-            .withProblems(ids, findSimilar(run, ids, visibility));
+            .withProblems(ids, findSimilar(run, problems, visibility));
     found =
         new BusySessionQuery(connection, keys, visibility)
             .find(run, history)
@@ -294,8 +304,8 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
         .orElse(MissingNode.getInstance());
   }
 
-  /** Finds the other runs of the first problem in the run's namespace. */
-  private Alike findSimilar(RunId run, List<String> problems, Visibility visibility)
+  /** Finds the other runs of the first problem that is no mere wait, in the run's namespace. */
+  private Alike findSimilar(RunId run, List<Membership> problems, Visibility visibility)
       throws SQLException {
     VisibilitySql.Condition searchable = OwnerColumns.SQL.searchable(visibility);
     String sql =
@@ -306,7 +316,9 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
             and not starts_with(run, 'refused|') and %s order by at desc limit %d) other
         """
             .formatted(searchable.sql(), MAX_COUNTED);
-    var parameters = OwnerColumns.parameters(searchable, problems.stream().findFirst(), run.id());
+    Optional<String> problem =
+        problems.stream().filter(it -> !it.isWait()).map(Membership::problem).findFirst();
+    var parameters = OwnerColumns.parameters(searchable, problem, run.id());
     List<String> others = Sql.query(connection, sql, row -> row.getString("run"), parameters);
     return new Alike(others.size(), others.subList(0, Math.min(MAX_LISTED, others.size())));
   }

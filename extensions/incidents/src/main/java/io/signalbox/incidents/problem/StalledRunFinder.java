@@ -74,9 +74,10 @@ public record StalledRunFinder(ExtensionContext node, Catalog catalog) {
           where revoked_at is null and coalesce(expires_at > now(), true)
         union all select p ->> 'principal', array(select json_array_elements_text(p -> 'roles')), '{}'
           from channel, json_array_elements(body -> 'people') p
-        union all select 'user:admin', '{%s,%s}', '{}' from wanted where tenant = 'default'
-        union all select unnest(cast(? as text[])), '{}', '{}')
-      select * from known where lower(principal) not in (
+        union all select unnest(cast(? as text[])), '{}', '{}'),
+      everybody as (select *, false as is_admin_key from known
+        union all select 'user:admin', '{%s,%s}', '{}', true from wanted where tenant = 'default')
+      select * from everybody where lower(principal) not in (
         select lower(principal) from person join wanted using (tenant) where disabled_at is not null)
       """
           .formatted(Role.ADMIN, Role.OPERATOR);
@@ -157,7 +158,7 @@ public record StalledRunFinder(ExtensionContext node, Catalog catalog) {
     return people;
   }
 
-  private static Principal readPerson(ResultSet row, String tenant, TenantRoles roles)
+  private Principal readPerson(ResultSet row, String tenant, TenantRoles roles)
       throws SQLException {
     String id = row.getString("principal");
     Set<String> groups = Set.copyOf(Sql.texts(row, "groups"));
@@ -166,7 +167,10 @@ public record StalledRunFinder(ExtensionContext node, Catalog catalog) {
     Set<String> explicit = new HashSet<>(Sql.texts(row, "roles"));
     explicit.add(Role.MEMBER);
     Set<String> all = roles.rolesOf(id, explicit, membership.teams());
-    return new Principal(tenant, id, all, false).with(membership);
+    // The generated admin key may decide its own requests, unlike a configured one.
+    boolean isLocalAdmin =
+        row.getBoolean("is_admin_key") && node.config().getString("signalbox.admin-key").isBlank();
+    return new Principal(tenant, id, all, isLocalAdmin).with(membership);
   }
 
   private static Optional<OpenApproval> readApproval(ResultSet row) throws SQLException {
