@@ -11,7 +11,7 @@ import { useNow } from '../ui/now'
 import { Page } from '../ui/Shell'
 import { span } from '../ui/time'
 import css from './ApprovalsPage.module.css'
-import { isGrantable, summarizeArguments, name, next, requestDetails, type Approval } from './decision'
+import { isGrantable, listedTitle, summarizeArguments, name, next, requestDetails, type Approval } from './decision'
 import { Delegate, StandingGrant } from './ApprovalDialogs'
 import { ApprovalForm } from './ApprovalForm'
 import { RecentDecisions } from './RecentDecisions'
@@ -37,7 +37,7 @@ export default function ApprovalsPage() {
             {questions.map((each) => (
               <li key={each.id}>
                 <Link to="/approvals/$id" params={{ id: each.id }} activeOptions={{ includeSearch: false }} data-status={each.id === id ? 'active' : undefined}>
-                  <b>{each.title}</b>
+                  <b>{listedTitle(each)}</b>
                   <span className={css.summary}>{summarizeArguments(each)}</span>
                   <span>{name(each.requestedBy)}{requestDetails(each).endUser && ` for ${withVisibleCodes(requestDetails(each).endUser!)}`}, {each.expires ? `${span(Date.parse(each.expires) - now)} left` : 'no expiry'}</span>
                 </Link>

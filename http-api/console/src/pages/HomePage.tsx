@@ -23,7 +23,7 @@ import { LowBudgets } from '../usage/LowBudgets'
 import { SpendingSummary } from '../usage/SpendingSummary'
 import { heading } from '../workflow/names'
 import { AffectedRuns, useAffectedRuns } from './AffectedRuns'
-import { summarizeArguments, reasons, describeRequest } from './decision'
+import { listedTitle, summarizeArguments, reasons, describeRequest } from './decision'
 import css from './HomePage.module.css'
 import { RecentCalls, recentCalls, Spending, useToday } from './Spending'
 import { UnsafeStates, useUnsafeStates } from './UnsafeStates'
@@ -84,10 +84,10 @@ export default function HomePage() {
       <WaitingRuns />
       {questions.length > 0 && (
         <section className={css.mine} aria-label="Pending approvals">
-          {questions.slice(0, 8).map((approval) => { const { id, title, expires } = approval; return (
+          {questions.slice(0, 8).map((approval) => { const { id, expires } = approval; return (
             <Link key={id} to="/approvals/$id" params={{ id }} className={css.question}>
               <StatusBadge state="asks" word={false} />
-              <span><b>{title}</b><span className={css.why}>{summarizeArguments(approval) || reasons(approval)[0] || describeRequest(approval)}</span></span>
+              <span><b>{listedTitle(approval)}</b><span className={css.why}>{summarizeArguments(approval) || reasons(approval)[0] || describeRequest(approval)}</span></span>
               {expires && <span className={css.left} data-soon={Date.parse(expires) - now < SOON || undefined}>{span(Date.parse(expires) - now)} left</span>}
             </Link>
           ) })}

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { callEffects, changes, describeOutcome, describeReasonReader, describeRequest, formatArgument, isGrantable, next, otherDetails, parseArgument, reasons, summarizeArguments, type Approval } from './decision'
+import { callEffects, changes, describeOutcome, describeReasonReader, describeRequest, formatArgument, isGrantable, listedTitle, next, otherDetails, parseArgument, reasons, summarizeArguments, type Approval } from './decision'
 
 describe('an edited argument', () => {
   it('keeps its type', () => {
@@ -73,6 +73,12 @@ it('says that an approved run continues only if it is known not to be paused', (
   expect(describeOutcome(approved, 'suspended')).toContain('the run is paused')
   expect(describeOutcome(approved, 'faulted')).toBe('Approved, but the run failed afterwards.')
   expect(describeOutcome(approved, undefined)).toBe('Approved.')
+})
+
+it('warns in a list only about a call that may repeat an earlier one', () => {
+  const titleUnder = (...rules: string[]) => listedTitle({ title: 'Call dispense', terms: { rules } } as unknown as Approval)
+  expect(titleUnder('call-approvers', 'job-changed-effect')).toBe('Call dispense (warning: may repeat an earlier call)')
+  expect(titleUnder('call-approvers')).toBe('Call dispense')
 })
 
 describe('a held local call', () => {

@@ -79,6 +79,9 @@ export function summarizeArguments({ arguments: own, local, preview }: Approval)
   return withVisibleCodes(scalars.map(([key, value]) => `${heading(key)}: ${sentence(value instanceof ExactNumber ? value.digits : brief(value))}`).join(' '))
 }
 
+/** Returns the title for a list. It marks a call that a restarted agent may have made before with other arguments. */
+export const listedTitle = ({ title, terms }: Approval): string => (terms?.rules?.includes('job-changed-effect') ? `${title} (warning: may repeat an earlier call)` : title)
+
 /** Returns the names of the rules that hold a call. */
 export const holdingRules = ({ tool, details }: Approval): string[] =>
   ((tool && (details as { reasons?: { rule?: string }[] } | null)?.reasons) || []).flatMap(({ rule }) => rule ?? [])

@@ -68,10 +68,19 @@ final class ApprovalsCommand extends PageCommand {
           it.hasNonNull("expires") ? DisplayFormat.dateTime(it.path("expires").asText()) : "never",
           DisplayFormat.list(it.path("approvers")),
           requester(it),
-          DisplayFormat.truncate(it.path("title").asText(), 60),
+          listedTitle(it),
           DisplayFormat.truncate(LocalCallLines.summary(it), 60));
     }
     table.print(out);
+  }
+
+  /** Marks a call that a restarted agent may have made before with other arguments. */
+  private static StyledText listedTitle(JsonNode approval) {
+    String title = DisplayFormat.truncate(approval.path("title").asText(), 60);
+    var rules = approval.at("/terms/rules").valueStream().map(JsonNode::asText);
+    return rules.anyMatch("job-changed-effect"::equals)
+        ? AnsiStyle.YELLOW.apply(title + " (warning: may repeat an earlier call)")
+        : StyledText.plain(title);
   }
 
   private void print(JsonNode approval) {

@@ -38,6 +38,23 @@ class DecisionCommandTest {
   }
 
   @Test
+  void theListWarnsOnlyAboutACallThatMayRepeatAnEarlierOne() throws IOException {
+    String page =
+        """
+        {"items": [
+          {"id": "r-9", "title": "Call pay", "terms": {"rules": ["call-approvers", "job-changed-effect"]}},
+          {"id": "r-6", "title": "Call pay", "terms": {"rules": ["call-approvers"]}},
+          {"id": "r-3", "title": "Approval of pay"}]}
+        """;
+    try (CliHarness cli = new CliHarness().at("/v1/approvals", 200, page)) {
+      assertThat(cli.run("approvals").out().lines().filter(it -> it.contains("warning")))
+          .singleElement()
+          .asString()
+          .contains("r-9", "Call pay (warning: may repeat an earlier call)");
+    }
+  }
+
+  @Test
   void theRequesterOfACallIsNamedWithTheEndUserWhoConfirmed() {
     var approval = JsonNodeFactory.instance.objectNode().put("requestedBy", "service:shop");
     approval.putObject("details").put("endUser", "ann").put("confirmed", true);
