@@ -15,6 +15,10 @@ public final class Main {
   private static final List<String> WITHOUT_HELP =
       List.of("build", "test", "package", "bench", "version");
 
+  /** Budgets have no noun of their own, and no noun with a similar spelling leads to them. */
+  private static final String BUDGETS_HINT =
+      "`signalbox teams` lists the budgets of teams, and `signalbox teams set NAME --budget 50/month` sets one. `signalbox resources list budgets` lists all budgets.";
+
   private Main() {}
 
   public static void main(String[] args) {
@@ -62,7 +66,11 @@ public final class Main {
   private static int handleUsageError(ParameterException failure) {
     TerminalWriter.standardError().println(String.valueOf(failure.getMessage()));
     CommandLine command = failure.getCommandLine();
-    if (!UnmatchedArgumentException.printSuggestions(failure, command.getErr())) {
+    if (command.getParent() == null
+        && failure instanceof UnmatchedArgumentException unknown
+        && unknown.getUnmatched().stream().limit(1).anyMatch(it -> it.matches("budgets?"))) {
+      command.getErr().println(BUDGETS_HINT);
+    } else if (!UnmatchedArgumentException.printSuggestions(failure, command.getErr())) {
       command.usage(command.getErr(), command.getColorScheme());
     }
     command.getErr().flush();

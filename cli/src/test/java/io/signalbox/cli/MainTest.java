@@ -21,6 +21,16 @@ class MainTest {
   }
 
   @Test
+  void aCommandForBudgetsLeadsToTheRealOnes() {
+    for (String words : new String[] {"budgets list", "budgets", "budget set a", "help budgets"}) {
+      var result = CliHarness.plain(words.split(" ", -1));
+      assertThat(result.exit()).isEqualTo(2);
+      assertThat(result.err()).as(words).contains("`signalbox teams`", "resources list budgets");
+    }
+    assertThat(CliHarness.plain("frobnicate").err()).doesNotContain("resources list budgets");
+  }
+
+  @Test
   void helpForAnUnknownCommandIsAUsageError() {
     var result = CliHarness.plain("frobnicate", "--help");
     assertThat(result.exit()).isEqualTo(2);

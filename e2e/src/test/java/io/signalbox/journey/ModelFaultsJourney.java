@@ -340,6 +340,22 @@ class ModelFaultsJourney {
   }
 
   @Test
+  void aRefusalNamesTheSpellingThatTheKeyMayCall() throws Exception {
+    crews.put("roles/bare", "permissions: ['model:m:call']");
+    Client key = client.keyFor("service:bare", "bare");
+    String request = "{model: '%s', messages: [{role: user, content: hi}]}";
+
+    Client.Reply refused = key.post("/v1/chat/completions", request.formatted("openai/m"));
+    assertThat(refused.expect(403).response().body())
+        .contains("only as m.", "add openai/m to the models");
+    key.post("/v1/chat/completions", request.formatted("m")).expect(200);
+    for (String other : List.of("own/m", "openai/other", "other")) {
+      refused = key.post("/v1/chat/completions", request.formatted(other));
+      assertThat(refused.expect(403).response().body()).contains("GET /v1/models");
+    }
+  }
+
+  @Test
   void aRouteCannotSetAnOptionThatTheTeamForbids() throws Exception {
     crews.put(
         "model-routes/dear", "models: [{model: openai/m, parameters: {service_tier: priority}}]");

@@ -42,11 +42,22 @@ record ModelAuthorizer(ModelDirectory directory) {
       throw refuse(
           call.caller().scopes().filter(it -> !allows(it, call, rules, request.api(), model)),
           permission(model),
-          "This request needs the permission %s. GET /v1/models lists the models that this key may call, with names such as PROVIDER/MODEL."
-              .formatted(permission(model)));
+          "This request needs the permission %s. %s"
+              .formatted(permission(model), advise(call, rules, request.api(), model)));
     }
     authorizeProviderTools(call, request);
     return qualify(call, rules, request.api(), model);
+  }
+
+  /** A permission for a bare name does not cover the same model with its provider's name. */
+  private String advise(ApiCall call, ModelCallRules rules, ModelApi api, String model) {
+    String bare = model.substring(model.indexOf('/') + 1);
+    return !bare.isEmpty()
+            && allows(call, rules, api, bare)
+            && qualify(call, rules, api, bare).equals(model)
+        ? "This key may call the model only as %s. Write that name, or ask an administrator to add %s to the models of the key's team or role."
+            .formatted(bare, model)
+        : "GET /v1/models lists the models that this key may call, with names such as PROVIDER/MODEL.";
   }
 
   /**
