@@ -43,9 +43,14 @@ public final class CallsCommand extends PageCommand {
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
-    QueryString query = filters.toQuery().with("failed", Optional.of("true").filter(_ -> failed));
+    Optional<String> onlyFailed = Optional.of("true").filter(_ -> failed);
+    QueryString query = filters.toQuery().with("failed", onlyFailed);
     if (id.isPresent()) {
-      QueryString selection = query.with("id", id.filter(it -> !it.equals("last")));
+      QueryString selection =
+          filters
+              .toQuery()
+              .with("id", id.filter(it -> !it.equals("last")))
+              .with("failed", onlyFailed);
       String path = "/v1/model-calls" + selection.with("limit", Optional.of("1")).text();
       JsonNode call = client.get(path).path("items").path(0);
       // The word is the verb, unless a run has it as its ID.
