@@ -121,6 +121,15 @@ public record CallApprovals(
       return after.put(
           after.get(it.id()).withApprovals(given.map(all -> NONE.withOnly(all.ruleNames()))));
     }
+    if (event instanceof RunEvent.ToolRequested it && LocalCallHolds.isHold(after.get(it.id()))) {
+      // A local call that is held again gets a new execution, which must know its editors.
+      TaskExecution hold = after.get(it.id());
+      return LocalCallHolds.storedEdits(after, hold)
+          .map(
+              edits ->
+                  after.put(hold.withApprovals(Optional.of(NONE.withEdits(Optional.of(edits))))))
+          .orElse(after);
+    }
     Optional<TaskExecution> earlier = CallTimeline.callId(event).map(before.live()::get);
     Optional<TaskExecution> current = earlier.map(it -> after.live().get(it.id()));
     if (current.isEmpty()) {

@@ -1,7 +1,11 @@
 package io.signalbox.runtime.run.state;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Finds the local tool calls that wait for a person. Each is a task execution below its model call,
@@ -14,6 +18,9 @@ public final class LocalCallHolds {
    * one-way message, so they send its result to no session.
    */
   private static final String PREFIX = "local>";
+
+  /** The field of a model call's result that stores its local calls, each with its votes. */
+  public static final String CHECKS_FIELD = "localChecks";
 
   private LocalCallHolds() {}
 
@@ -44,6 +51,15 @@ public final class LocalCallHolds {
             .map(state::get)
             .filter(it -> isHold(it) && it.work() instanceof TaskState.Approving)
             .toList();
+  }
+
+  /** Returns the edits that the reply has stored with an earlier approval of this call. */
+  static Optional<CallEdits> storedEdits(RunState state, TaskExecution hold) {
+    return state.get(hold.parent()).work() instanceof TaskState.Returned(Outcome.Succeeded ok)
+        ? Optional.of(ok.result().path(CHECKS_FIELD).at("/calls/" + index(hold) + "/votes/edits"))
+            .filter(JsonNode::isObject)
+            .map(it -> Json.fromTree(it, CallEdits.class))
+        : Optional.empty();
   }
 
   /** Returns whether the run is one of the gateway's own that makes a single model call. */

@@ -175,6 +175,51 @@ class LocalCallApprovalsTest {
     assertThat(it.approvals()).hasSize(1);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anEditorIsBarredWheneverNewRulesHoldTheApprovedCallAgain(boolean safe) {
+    LocalCallScenario it = new LocalCallScenario(true).enforce(ASK_BASH);
+    if (safe) {
+      it.run.safeDefaults();
+    }
+    assertThat(edit(it.reply(bash("a")), "{\"command\":\"b\"}")).isEmpty();
+    for (String rule : List.of("second", "third")) {
+      String approval = it.enforce(askBobOrCy(rule)).ask().approvals().getLast();
+      assertThat(it.run.decide(approval, "approve", APPROVER).refusal.isPresent()).isEqualTo(safe);
+      if (safe) {
+        it.run.decide(approval, "approve", "user:cy");
+      }
+      assertThat(it.verdicts()).containsExactly("allowed");
+    }
+    assertThat(it.run.facts(RunEvent.ApprovalRequested.class))
+        .map(request -> request.details().at("/lastEdit/by").asText())
+        .containsExactly("", APPROVER, APPROVER);
+  }
+
+  @Test
+  void anEditorIsBarredOnlyFromTheEditedCallOfAWithheldReply() {
+    LocalCallScenario it = new LocalCallScenario(false).enforce(ASK_BASH);
+    it.run.safeDefaults();
+    it.reply(bash("a"), bash("b"), bash("c"));
+    assertThat(edit(it, "{\"command\":\"d\"}")).isEmpty();
+    it.decide(1, "approve").enforce(ASK_BASH, askBobOrCy("second")).decide(2, "reject");
+    assertThat(it.approvals()).hasSize(5);
+    assertThat(it.decide(3, "approve").run.refusal).containsInstanceOf(Refusal.NotAllowed.class);
+    assertThat(it.decide(4, "approve").run.refusal).isEmpty();
+  }
+
+  private static Policy.Rule askBobOrCy(String id) {
+    return new Policy.Rule(
+        id,
+        ASK,
+        List.of(),
+        Optional.empty(),
+        List.of(APPROVER, "user:cy"),
+        Optional.empty(),
+        List.of("Bash"),
+        Optional.empty());
+  }
+
   @Test
   void theTextOfAFreeFormCallCanOnlyBeReplacedByText() {
     LocalCallScenario it =

@@ -13,6 +13,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.runtime.policy.LocalToolCheck;
 import io.signalbox.runtime.run.state.CallApprovals;
+import io.signalbox.runtime.run.state.LocalCallHolds;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ import java.util.stream.IntStream;
  * @param version the version of the tenant's rules at the first decision
  */
 record LocalReply(long version, List<Entry> entries) {
-  private static final String FIELD = "localChecks";
+  private static final String FIELD = LocalCallHolds.CHECKS_FIELD;
   private static final long NEVER_DECIDED = -1;
 
   LocalReply {
