@@ -152,7 +152,12 @@ function complete(job: Job, params: { name: string }, execute: (execution: Execu
 
 function adviceFor(job: Job, { 'io.signalbox/pending': pending }: Answer): string | undefined {
   if (pending?.kind === 'approval') return `waits for approval: signalbox approvals approve ${pending.id}`
-  return pending?.kind === 'outcome' ? `may have taken effect, so it waits for a person: signalbox runs why ${job.run}` : undefined
+  if (pending?.kind !== 'outcome') return undefined
+  return [
+    `may have taken effect, so it waits for a person: signalbox runs why ${job.run}`,
+    'If it did, run the command below, and add --result JSON if its result is needed. If it did not, replace succeeded with retry.',
+    `signalbox runs resolve ${job.run} succeeded --call ${pending.id} --reason "I checked it."`,
+  ].join('\n')
 }
 
 async function whileLeased(job: Job, id: string, execution: Execution, execute: (execution: Execution) => Promise<Report>): Promise<Report> {

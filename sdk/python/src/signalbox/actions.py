@@ -250,7 +250,12 @@ class _Execution:
                 advice += f"\nThe approver sees no arguments, so the approval holds for any {hidden}. Name its object with `show`."
             return advice
         if pending.get("kind") == "outcome":
-            return f"{self.action.name} may have taken effect, so it waits for a person: signalbox runs why {shlex.quote(self.job.run)}"
+            run = shlex.quote(self.job.run)
+            return (
+                f"{self.action.name} may have taken effect, so it waits for a person: signalbox runs why {run}\n"
+                "If it did, run the command below, and add --result JSON if its result is needed. If it did not, replace succeeded with retry.\n"
+                f'signalbox runs resolve {run} succeeded --call {pending["id"]} --reason "I checked it."'
+            )
         return None
 
     async def _invoke(self, final: dict[str, Any]) -> dict[str, Any]:

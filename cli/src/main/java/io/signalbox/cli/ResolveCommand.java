@@ -57,7 +57,21 @@ final class ResolveCommand extends ServerCommand {
       body.set("result", InputReader.readJson(result.get()));
     }
     JsonNode updatedRun = client.post(path + "/resolve", body);
-    return show(updatedRun, () -> RunsCommand.print(updatedRun, out));
+    return show(updatedRun, () -> print(updatedRun, body));
+  }
+
+  private void print(JsonNode updatedRun, JsonNode resolution) {
+    RunsCommand.print(updatedRun, out);
+    String recorded =
+        switch (outcome) {
+          case "retry" -> "had no effect and may be made again";
+          case "succeeded" ->
+              resolution.has("result")
+                  ? "succeeded with the result " + resolution.get("result")
+                  : "succeeded with an empty result";
+          default -> outcome;
+        };
+    out.printFields(resolution, "The gateway recorded that call {call} %s.", recorded);
   }
 
   private JsonNode findPendingCall(JsonNode runJson) throws CliException {

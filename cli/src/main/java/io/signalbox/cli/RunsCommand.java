@@ -87,7 +87,10 @@ final class RunsCommand extends PageCommand {
                   usage.path("calls").asLong(), tokens, usage.path("costMicros").asLong() / 1e6));
     }
     for (JsonNode wait : run.path("waitingFor")) {
-      String subject = wait.path("id").asText("") + " " + wait.path("what").asText("");
+      // The ID of a wait for a job's agent only repeats its kind.
+      boolean isForCaller = wait.path("kind").asText().equals("caller");
+      String subject =
+          (isForCaller ? "" : wait.path("id").asText("") + " ") + wait.path("what").asText("");
       out.println(AnsiStyle.YELLOW.apply("waits"), JsonText.fill(wait, "    for {kind} "), subject);
     }
     if (run.hasNonNull("error")) {

@@ -217,6 +217,26 @@ class MainTest {
                   """
                   {"task": "/do/0/pay", "call": "r1-4", "outcome": "succeeded", "reason": "seen"}\
                   """));
+      assertThat(server.run("resolve", "r1", "succeeded", "--reason=x", "--result={\"a\":1}").out())
+          .contains("recorded that call r1-4 succeeded with the result {\"a\":1}.");
+      assertThat(server.run("resolve", "r1", "failed", "--reason=x").out())
+          .contains("recorded that call r1-4 failed.");
+      assertThat(server.run("resolve", "r1", "retry", "--reason=x").out())
+          .contains("recorded that call r1-4 had no effect");
+    }
+  }
+
+  @Test
+  void aWaitForAJobsAgentNamesItsKindOnce() throws Exception {
+    String run =
+        """
+        {"id": "r1", "status": "waiting",
+         "waitingFor": [{"kind": "caller", "id": "caller", "what": "pay"},
+                        {"kind": "approval", "id": "r1-4", "what": "ship"}]}\
+        """;
+    try (CliHarness server = new CliHarness().at("/v1/runs/r1", 200, run)) {
+      assertThat(server.run("runs", "r1").out())
+          .contains("for caller pay", "for approval r1-4 ship");
     }
   }
 }

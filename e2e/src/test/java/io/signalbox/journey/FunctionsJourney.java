@@ -238,6 +238,20 @@ class FunctionsJourney {
   }
 
   @Test
+  void theCommandInTheDiagnosisResolvesAnInterruptedAction() throws Exception {
+    var call = new Invocation("a", ORDER, "");
+    call.await("execute");
+    call.report("unknown: timeout");
+    String key = call.await("pending").path("id").asText();
+    var cli = CliSession.of(admin, data);
+    String command = "runs resolve %s succeeded --call %s --reason".formatted(run, key);
+    assertThat(cli.run("runs", "why", run).expect(0)).contains("`signalbox " + command);
+    assertThat(cli.run((Object[]) (command + " seen --result 7").split(" ")).expect(0))
+        .contains("recorded that call " + key + " succeeded with the result 7.");
+    assertThat(call.await("result").asInt()).isEqualTo(7);
+  }
+
+  @Test
   void anAgentCannotRepeatItsOwnInterruptedAction() throws Exception {
     caller = admin.keyFor("service:" + name, "admin");
     job += "-own";

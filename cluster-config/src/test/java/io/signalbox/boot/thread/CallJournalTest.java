@@ -177,7 +177,8 @@ class CallJournalTest extends CallJournalHarness {
     DiagnosisHistory history = new DiagnosisHistory();
     LoggedCallHistory.of(lost.find()).forEach(history::append);
     assertThat(
-            RunDiagnoser.diagnose(history, Json.object(), RunDiagnosis.Alike.NONE, Instant.now())
+            RunDiagnoser.diagnose(
+                    "run", history, Json.object(), RunDiagnosis.Alike.NONE, Instant.now())
                 .toString())
         .contains("LOST_NODE", "A node of the gateway stopped");
     assertThat(verifiedActions(lost))

@@ -13,6 +13,7 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
@@ -203,6 +204,9 @@ final class PendingJobToolCall {
 
   /** A marker's status cannot hold a link, so it names the page. The metadata has the link. */
   private static String describe(RunView.WaitingFor wait) {
+    if (wait.kind().equals(HoldReason.CALLER_RULE)) {
+      return "It is permitted, and waits until the agent requests it again.";
+    }
     return wait.id()
         .flatMap(ConsentWait::parse)
         .map(

@@ -64,20 +64,28 @@ final class ActionInvocation {
       } else if (!answer.has("io.signalbox/pending")) {
         return answer;
       } else {
-        announce(answer.path("io.signalbox/pending").path("kind").asText());
+        announce(answer.path("io.signalbox/pending"));
       }
     }
   }
 
-  private void announce(String wait) {
+  private void announce(JsonNode pending) {
+    String wait = pending.path("kind").asText();
     if (Set.of("approval", "outcome").contains(wait) && !wait.equals(announced)) {
       announced = wait;
       LOG.log(
           Level.INFO,
           params.path("name").asText()
               + " waits for a person: signalbox runs why "
-              + job.run().id());
+              + job.run().id()
+              + (wait.equals("outcome") ? resolution(pending.path("id").asText()) : ""));
     }
+  }
+
+  private String resolution(String call) {
+    return "\nIt may have taken effect. If it did, run the command below, and add --result JSON if its result is needed. If it did not, replace succeeded with retry."
+        + "\nsignalbox runs resolve %s succeeded --call %s --reason \"I checked it.\""
+            .formatted(job.run().id(), call);
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // A renewal handles its own failure.

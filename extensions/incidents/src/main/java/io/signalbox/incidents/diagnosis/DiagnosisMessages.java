@@ -10,6 +10,10 @@ import java.util.Optional;
 
 /** The texts that describe causes and recommend a remedy for each kind. */
 final class DiagnosisMessages {
+  /** The remedy for a permitted action that no process of the job's agent has collected. */
+  static final String START_AGENT =
+      "The agent executes this call itself, so it must be running. If it has exited, start it again with the same job name. Cancel the run if the work is no longer wanted.";
+
   private static final int MAX_LENGTH = 500;
 
   static String describe(WorkflowError error) {
@@ -85,6 +89,20 @@ final class DiagnosisMessages {
               : canRetry ? remedy(kind) : "Check that the called service works again.";
       default -> code.remedy();
     };
+  }
+
+  /**
+   * Returns the command that resolves a call. It names the call, so it cannot resolve a later one.
+   *
+   * @param canResend false if the call's task has ended
+   */
+  static String resolution(String run, String call, boolean canResend) {
+    return remedy(Kind.UNKNOWN_OUTCOME)
+        + " If it did, run `signalbox runs resolve %s succeeded --call %s --reason \"I checked it.\"`,"
+            .formatted(run, call)
+        + " and add `--result JSON` if its result is needed."
+        + " If it did not, replace `succeeded` with `failed`"
+        + (canResend ? ", or with `retry` to make the call again." : ".");
   }
 
   /** Returns the recommended action for a cause of this kind. */

@@ -185,7 +185,7 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
         Sql.query(connection, OCCURRENCES, Membership::read, run.tenant(), run.id());
     List<String> ids = problems.stream().map(Membership::problem).toList();
     RunDiagnosis found =
-        RunDiagnoser.diagnose(history, definition, Alike.NONE, now)
+        RunDiagnoser.diagnose(run.id(), history, definition, Alike.NONE, now)
             .withProblems(ids, findSimilar(run, problems, visibility));
     found =
         new BusySessionQuery(connection, keys, visibility)

@@ -40,11 +40,11 @@ public final class RunDiagnoser {
    * @param definition the deployed workflow definition; a missing node if it is unknown
    */
   public static RunDiagnosis diagnose(
-      DiagnosisHistory history, JsonNode definition, Alike similar, Instant now) {
+      String run, DiagnosisHistory history, JsonNode definition, Alike similar, Instant now) {
 
-    List<Wait> waits = WaitAnalyzer.analyze(history, now);
+    List<Wait> waits = WaitAnalyzer.analyze(run, history, now);
     boolean isStuck = !waits.isEmpty() && waits.getFirst().stuck();
-    List<Finding> waiting = waits.stream().map(it -> new Finding(it.cause())).toList();
+    List<Finding> waiting = waits.stream().map(Wait::toFinding).toList();
     // A run that still compensates has failed already.
     if (history.faulted.isPresent()) {
       var error = history.faulted.get();
@@ -67,10 +67,7 @@ public final class RunDiagnoser {
           ? healthy(history).withCause(Kind.LIMIT, "the crew stalled or used all its turns")
           : healthy(history);
     }
-    boolean needsNoAction =
-        !isStuck
-            && (waits.isEmpty()
-                || RunDiagnosis.PASSIVE_KINDS.contains(waits.getFirst().cause().kind()));
+    boolean needsNoAction = waits.isEmpty() || waits.getFirst().isPassive();
     List<Cause> causes = causes(waiting, failures);
     if (history.findUnfinishedJob().isPresent()) {
       return diagnosis(
@@ -161,13 +158,26 @@ public final class RunDiagnoser {
      * One thing that the run waits for.
      *
      * @param stuck whether a person has to intervene
+     * @param remedy replaces the usual remedy for the kind of the cause
      */
-    record Wait(Cause cause, boolean stuck) {}
+    record Wait(Cause cause, boolean stuck, Optional<String> remedy) {
+      Wait withRemedy(String text) {
+        return new Wait(cause, stuck, Optional.of(text));
+      }
+
+      boolean isPassive() {
+        return !stuck && remedy.isEmpty() && RunDiagnosis.PASSIVE_KINDS.contains(cause.kind());
+      }
+
+      Finding toFinding() {
+        return remedy.map(it -> new Finding(cause, it)).orElseGet(() -> new Finding(cause));
+      }
+    }
 
     /** Returns the waits, first those that need a person, and then the oldest. */
-    static List<Wait> analyze(DiagnosisHistory history, Instant now) {
+    static List<Wait> analyze(String run, DiagnosisHistory history, Instant now) {
       List<Wait> waits = new ArrayList<>();
-      history.abandonedQuestions().forEach(it -> waits.add(awaitingResolution(it)));
+      history.abandonedQuestions().forEach(it -> waits.add(awaitingResolution(run, it, false)));
       if (history.status.ended()) {
         return waits;
       }
@@ -175,7 +185,7 @@ public final class RunDiagnoser {
       List<Wait> queued = new ArrayList<>();
       for (TaskRecord it : history.executions()) {
         if (it.isOpen() && it.children.stream().noneMatch(TaskRecord::isOpen)) {
-          findWait(it, now).ifPresent(awaitsEarlierWrite(it) ? queued::add : waits::add);
+          findWait(run, it, now).ifPresent(awaitsEarlierWrite(it) ? queued::add : waits::add);
         }
       }
       waits.sort(
@@ -206,9 +216,9 @@ public final class RunDiagnoser {
       };
     }
 
-    private static Optional<Wait> findWait(TaskRecord it, Instant now) {
+    private static Optional<Wait> findWait(String run, TaskRecord it, Instant now) {
       if (it.call.isPresent()) {
-        return findWait(it, it.call.get(), now);
+        return findWait(run, it, it.call.get(), now);
       }
       if (it.retry.isPresent()) {
         RunEvent.RetryScheduled retry = it.retry.get().event();
@@ -220,7 +230,7 @@ public final class RunDiagnoser {
       return it.waitingFor.map(event -> simpleWait(it, event));
     }
 
-    private static Optional<Wait> findWait(TaskRecord it, Call call, Instant now) {
+    private static Optional<Wait> findWait(String run, TaskRecord it, Call call, Instant now) {
       Optional<Recorded<RunEvent.CallHeld>> held = call.last(RunEvent.CallHeld.class);
       Optional<Recorded<RunEvent.ApprovalRequested>> approval =
           call.last(RunEvent.ApprovalRequested.class).filter(_ -> call.hasApproval("open"));
@@ -231,7 +241,7 @@ public final class RunDiagnoser {
               call.last(RunEvent.CallUnknown.class)
                   .filter(unknown -> unknown.event().policy() == OnUnknownOutcome.ASK);
           yield Stream.of(
-                  question.map(_ -> awaitingResolution(it)),
+                  question.map(_ -> awaitingResolution(run, it, true)),
                   held.map(event -> held(it, event)),
                   approval.map(event -> awaitingApproval(it, event)))
               .flatMap(Optional::stream)
@@ -251,11 +261,12 @@ public final class RunDiagnoser {
       };
     }
 
-    private static Wait awaitingResolution(TaskRecord it) {
+    private static Wait awaitingResolution(String run, TaskRecord it, boolean canResend) {
       var unknown = it.last(RunEvent.CallUnknown.class).orElseThrow();
       String reason =
           "it is unknown whether " + it.name() + " took effect: " + unknown.event().why();
-      return stuck(it.task, unknown, ErrorClassifier.classifyUnknownOutcome(it), reason);
+      return stuck(it.task, unknown, ErrorClassifier.classifyUnknownOutcome(it), reason)
+          .withRemedy(DiagnosisMessages.resolution(run, unknown.event().key(), canResend));
     }
 
     private static Optional<Wait> findOverdue(TaskRecord it, Instant now) {
@@ -288,7 +299,9 @@ public final class RunDiagnoser {
           String reason = wait.principal() + " must connect an account of " + wait.server();
           yield stuck(it.task, held, Kind.CONNECTION, reason);
         }
-        case CONFIRMATION, CLIENT, CALLER -> waiting(it.task, held, Kind.EVENT, why);
+        case CONFIRMATION, CLIENT -> waiting(it.task, held, Kind.EVENT, why);
+        case CALLER ->
+            waiting(it.task, held, Kind.EVENT, why).withRemedy(DiagnosisMessages.START_AGENT);
         case JOB_EVIDENCE, ORDER, FACTS, REPLAY, SERVICE -> waiting(it.task, held, Kind.TIMER, why);
         case LIMIT -> waiting(it.task, held, Kind.BUDGET, why);
         case UNKNOWN_OUTCOME ->
@@ -318,11 +331,11 @@ public final class RunDiagnoser {
     }
 
     private static Wait stuck(String task, Recorded<?> since, Kind kind, String reason) {
-      return new Wait(cause(task, since, kind, reason), true);
+      return new Wait(cause(task, since, kind, reason), true, Optional.empty());
     }
 
     private static Wait waiting(String task, Recorded<?> since, Kind kind, String reason) {
-      return new Wait(cause(task, since, kind, reason), false);
+      return new Wait(cause(task, since, kind, reason), false, Optional.empty());
     }
 
     private static Cause cause(String task, Recorded<?> since, Kind kind, String reason) {

@@ -12,6 +12,7 @@ import io.signalbox.incidents.diagnosis.RunDiagnosis.State;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
@@ -35,7 +36,8 @@ class DiagnosisTest {
   private static final int RUNS = 500;
 
   private static RunDiagnosis of(RunSimulator play) {
-    return RunDiagnoser.diagnose(past(play), play.source(), Alike.NONE, play.now);
+    return RunDiagnoser.diagnose(
+        RunSimulator.RUN.id(), past(play), play.source(), Alike.NONE, play.now);
   }
 
   private static DiagnosisHistory past(RunSimulator play) {
@@ -216,7 +218,57 @@ class DiagnosisTest {
     assertThat(of(play).state()).isEqualTo(State.DEGRADED);
     assertThat(of(play.pass(Duration.ofMinutes(1))).state()).isEqualTo(State.STUCK);
     assertThat(of(play).causes()).extracting(Cause::kind).containsExactly(Kind.UNKNOWN_OUTCOME);
+    assertThat(of(play).next()).contains(resolveCommand(play)).doesNotContain("retry");
     assertThat(of(play.succeed(play.lastSent().key(), 1, "{}")).state()).isEqualTo(State.WELL);
+  }
+
+  private static String resolveCommand(RunSimulator play) {
+    return "`signalbox runs resolve %s succeeded --call %s --reason \"I checked it.\"`"
+        .formatted(RunSimulator.RUN.id(), play.view().waitingFor().getFirst().id().orElseThrow());
+  }
+
+  @Test
+  void anUnknownOutcomeComesWithTheCommandThatResolvesIt() {
+    RunSimulator play =
+        RunSimulator.of("- pay: { call: tool, with: { tool: pay } }")
+            .tool("pay", OnUnknownOutcome.ASK)
+            .start("{}")
+            .pass(Duration.ofMinutes(1));
+    assertThat(of(play).next()).contains(resolveCommand(play), "`retry`");
+  }
+
+  @Test
+  void anActionThatIsNotCollectedNeedsItsAgent() {
+    var action =
+        new JobRequest.Tool(
+                "pay",
+                "pay",
+                Json.object(),
+                Optional.empty(),
+                Optional.of("step"),
+                Optional.empty(),
+                Optional.empty())
+            .withAction(
+                Json.object().set("approval", RunSimulator.json("{\"approvers\":[\"user:bob\"]}")));
+    RunSimulator job =
+        RunSimulator.whole(
+                """
+                document: { dsl: '1.0.3', namespace: signalbox, name: job, version: '1.0.0' }
+                do: [{ job: { call: job, with: { idle: PT48H } } }]
+                """)
+            .start("{}")
+            .give(
+                new RunInput.JobRequested(
+                    action,
+                    "user:ada",
+                    Optional.of(JobRequest.PROCESS + "a"),
+                    "ticket",
+                    Optional.empty(),
+                    false));
+    assertThat(of(job).next()).isEqualTo("One of the approvers has to decide.");
+    job.decide(job.view().waitingFor().getFirst().id().orElseThrow(), "approve", "user:bob");
+    assertThat(of(job).state()).isEqualTo(State.WAITING);
+    assertThat(of(job).next()).contains("must be running", "start it again with the same job name");
   }
 
   @Test
