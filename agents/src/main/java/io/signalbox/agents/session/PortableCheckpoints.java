@@ -1,8 +1,6 @@
 package io.signalbox.agents.session;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
@@ -15,7 +13,10 @@ import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.recording.RecordedHistory;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.io.IOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -25,10 +26,6 @@ import java.util.Optional;
  */
 public final class PortableCheckpoints {
   private static final List<String> FIELDS = List.of("memory", "earlier");
-  private static final ObjectReader STRICT =
-      Json.MAPPER
-          .readerFor(SessionCheckpoint.class)
-          .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
 
   private PortableCheckpoints() {}
 
@@ -78,16 +75,37 @@ public final class PortableCheckpoints {
     FIELDS.forEach(it -> stored.set(it, conversation.get(it)));
     stored.putArray("transcript");
     try {
-      SessionCheckpoint checkpoint = STRICT.readValue(stored);
+      SessionCheckpoint checkpoint = Json.MAPPER.treeToValue(stored, SessionCheckpoint.class);
+      requireNoNulls(checkpoint);
       // The actor measures and shortens turns, so any turn on which that fails must fail here.
       for (RememberedTurn turn : checkpoint.memory()) {
         var _ = turn.tokens();
         var _ = turn.excerpt(true);
       }
       return checkpoint;
-    } catch (IOException | RuntimeException _) {
+    } catch (IOException | ReflectiveOperationException | RuntimeException _) {
       throw RefusalException.invalid(
           "The recording's history is not valid. Save the case again, or remove input.history from its recording.");
+    }
+  }
+
+  /** Checks the records and not their JSON, because a constructor may supply an absent field. */
+  private static void requireNoNulls(Object value) throws ReflectiveOperationException {
+    switch (Objects.requireNonNull(value)) {
+      case Record record -> {
+        for (RecordComponent component : record.getClass().getRecordComponents()) {
+          Method accessor = component.getAccessor();
+          accessor.setAccessible(true);
+          requireNoNulls(accessor.invoke(record));
+        }
+      }
+      case List<?> items -> {
+        for (Object item : items) {
+          requireNoNulls(item);
+        }
+      }
+      case Optional<?> it when it.isPresent() -> requireNoNulls(it.get());
+      default -> {} // Other values have no parts that can be null.
     }
   }
 }
