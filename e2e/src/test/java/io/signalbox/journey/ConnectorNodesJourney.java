@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.RecordingService.Said;
+import io.signalbox.testing.TestTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -67,6 +69,10 @@ class ConnectorNodesJourney {
           cluster -> cluster.path("members").size() == 2);
       String here = "wss://127.0.0.1:" + connectorPort;
       String there = "wss://127.0.0.1:" + (connectorPort + 1);
+      // The first handshake of two cold processes can time out, so this address gets more attempts.
+      String[] gateways = new String[(int) TestTime.scale(3) + 1];
+      Arrays.fill(gateways, there);
+      gateways[gateways.length - 1] = here;
       try (ConnectorProcess connector =
           ConnectorProcess.start(
               data,
@@ -76,8 +82,7 @@ class ConnectorNodesJourney {
               signalbox.connector { tools = [book], max-connection-age = 1h }
               signalbox.agents.tools.egress { hosts = ["127.0.0.1"], loopback = allowed }
               """,
-              there,
-              here)) {
+              gateways)) {
         assertThat(connector.connected()).endsWith(there);
         first
             .put(

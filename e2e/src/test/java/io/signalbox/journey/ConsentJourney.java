@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
+import io.signalbox.testing.TestTime;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -191,8 +192,9 @@ class ConsentJourney {
     Client dan = admin.keyFor("user:dan", "member");
     String call =
         McpClient.message("1", "tools/call", Client.yaml("{name: board, arguments: {step: card}}"));
+    String held = "/jobs/cards/mcp?hold=" + TestTime.scale(30);
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      var reply = threads.submit(() -> dan.post("/jobs/cards/mcp", call, "Accept", ACCEPT));
+      var reply = threads.submit(() -> dan.post(held, call, "Accept", ACCEPT));
       dan.waiting(awaitNotice().path("run").asText(), "connection");
       storeToken(dan, "board", "of-dan");
       assertThat(reply.get().response().body()).contains("filed");

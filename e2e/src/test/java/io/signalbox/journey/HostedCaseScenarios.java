@@ -131,6 +131,11 @@ interface HostedCaseScenarios {
       String approval = client.waiting(run, "approval").at("/waitingFor/0/id").asText();
       if (decision.isEmpty()) {
         client.post("/v1/runs/" + run + "/cancel", "{}");
+        // The session learns of it after the run, and the next message must not overtake the wait.
+        Eventually.get(
+            "the session stops waiting",
+            () -> client.get("/v1/agents/asks/sessions/a").expect(200).json(),
+            it -> it.path("waiting").isEmpty());
       } else {
         officer.post("/v1/approvals/" + approval + "/decisions", decision).expect(200);
       }

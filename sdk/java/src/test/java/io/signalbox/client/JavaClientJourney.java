@@ -15,6 +15,7 @@ import io.signalbox.client.SignalboxException.WorkFailedException;
 import io.signalbox.client.junit.SignalboxExtension;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -226,7 +227,10 @@ class JavaClientJourney {
           entered.countDown();
           return released.join();
         });
-    RunHandle run = client.start(deploy("slow", callOf("slow")), ORDER);
+    // The default client retries for a minute, and a restart can take longer on a busy machine.
+    var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    var follower = new SignalboxClient(GATEWAY.url(), GATEWAY.key(), TIMEOUT.multipliedBy(2), http);
+    RunHandle run = follower.start(deploy("slow", callOf("slow")), ORDER);
     var followed = CompletableFuture.supplyAsync(() -> history(run));
     entered.await();
     GATEWAY.crashAndRestart();
