@@ -42,7 +42,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Plays a refund while people vote, edit, delegate, correct and retry, and while its tool, its
@@ -324,7 +323,7 @@ record DecisionTheme() implements Theme {
     }
 
     private List<Voter> findEntitled(Ballot ballot) {
-      return Stream.of(Voter.values())
+      return Voter.ofTheme().stream()
           .filter(it -> !rule.forbids(vote(ballot, it, "approve")))
           .toList();
     }
@@ -392,7 +391,7 @@ record DecisionTheme() implements Theme {
 
     private void tryForbidden(Ballot ballot) {
       List<RunInput> inputs = new ArrayList<>();
-      for (Voter by : ballot.isOpen ? List.of(Voter.values()) : List.of(Voter.THIRD_CLERK)) {
+      for (Voter by : ballot.isOpen ? Voter.ofTheme() : List.of(Voter.THIRD_CLERK)) {
         inputs.add(vote(ballot, by, cluster.queue.nextInt(3) == 0 ? "reject" : "approve"));
         Handling handling =
             List.of(Handling.values()).get(cluster.queue.nextInt(Handling.values().length));

@@ -28,7 +28,9 @@ enum Voter {
   CAUSING_PERSON("user:publisher", "clerk", "controller"),
   /** A service whose key a lead has issued. */
   KEY_OF_LEAD("service:of-lead", "clerk"),
-  KEY_OF_REQUESTER("service:of-requester", "clerk", "controller");
+  KEY_OF_REQUESTER("service:of-requester", "clerk", "controller"),
+  /** The general player's stand-in for an administrator who is barred as an editor. */
+  COLLEAGUE(SimulatedGateway.ADMINISTRATOR + "-colleague", Role.ADMIN);
 
   final String id;
   private final ImmutableSet<String> roles;
@@ -40,6 +42,11 @@ enum Voter {
 
   static Voter of(String id) {
     return Stream.of(values()).filter(it -> it.id.equals(id)).findFirst().orElseThrow();
+  }
+
+  /** Returns the people for whom the theme itself votes. */
+  static List<Voter> ofTheme() {
+    return Stream.of(values()).filter(it -> it != COLLEAGUE).toList();
   }
 
   boolean isAmong(List<String> approvers) {
