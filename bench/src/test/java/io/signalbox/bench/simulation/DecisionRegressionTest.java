@@ -42,6 +42,18 @@ final class DecisionRegressionTest {
   }
 
   @Test
+  void theVoteOfAnAdministratorsColleagueIsJudgedLikeAnyOther() {
+    var simulation = Simulation.of(7320000004647L);
+    play(simulation);
+    assertThat(simulation.play(false).counts()).containsKey("editor replaced by a colleague");
+  }
+
+  @Test
+  void aWriteInFlightIsNotRepeatedWhenACorrectionMovesItsItem() {
+    play(Simulation.of(7320000001305L));
+  }
+
+  @Test
   void aReviewCoversNoChangedToolWithTheSafeDefaults() {
     var workflow =
         new RefundWorkflow(Sender.REVIEWED_TOOL, Layer.CHILD, Set.of(), CLERKS, "ask", 900, 900);

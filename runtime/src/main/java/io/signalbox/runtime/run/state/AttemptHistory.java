@@ -80,6 +80,21 @@ public record AttemptHistory(
     return at(state, execution).filter(CallRecord::isTaskCall).findFirst();
   }
 
+  /**
+   * Returns the path of the outermost loop around this execution that has begun again since the
+   * open write was sent. The write's item may now have any position in that loop.
+   */
+  public static Optional<String> findRestartedLoop(
+      RunState state, TaskExecution execution, CallRecord write) {
+    return state
+        .lineage(execution)
+        .filter(it -> write.isKnownOnlyByPosition() && it.id() > write.id())
+        .filter(it -> it.work() instanceof TaskState.Loop || it.work() instanceof TaskState.Mapping)
+        .reduce((_, outer) -> outer)
+        .map(it -> path(state, it))
+        .filter(write.call().path()::startsWith);
+  }
+
   /** Returns the call that can continue under this key. */
   public Optional<TaskState.Calling> findOpen(String path, String key) {
     return at(path).stream()
@@ -149,7 +164,10 @@ public record AttemptHistory(
       case RunEvent.ItemFaulted it -> history.onEnded(before, it.id()).storeIn(after);
       case RunEvent.ErrorCaught it -> giveUp(after, it.id());
       // The compensations of a loop's iterations share their path.
-      case RunEvent.CompensationStarted it -> giveUp(doubtStandIns(after, it.of()), it.id());
+      case RunEvent.CompensationStarted it ->
+          of(doubtStandIns(after, it.of()))
+              .without(path(after, after.get(it.id())), CallRecord::isTaskCall)
+              .storeIn(after);
       case RunEvent.RunCompensating _ ->
           history.without("", it -> it.origin().isPresent()).storeIn(after);
       case RunEvent.RetryScheduled it ->
@@ -291,7 +309,9 @@ public record AttemptHistory(
                 .anyMatch(it -> it.scope().isPresent() && !ends.test(it));
     List<CallDecision> shown = lastRejections();
     return new AttemptHistory(
-        without(path, it -> it.call().scope().startsWith(path) && !stays.test(it)).calls,
+        keepDisplaced(state, id)
+            .without(path, it -> it.call().scope().startsWith(path) && !stays.test(it))
+            .calls,
         decisions.stream()
             .filter(it -> keepsVotes || !ends.test(it) || shown.contains(it))
             .map(it -> ends.test(it) ? it.withoutScope() : it)
@@ -319,7 +339,25 @@ public record AttemptHistory(
 
   /** Forgets the open calls of the workflow's tasks within this execution. */
   static RunState giveUp(RunState state, long id) {
-    return of(state).without(path(state, state.get(id)), CallRecord::isTaskCall).storeIn(state);
+    return of(state)
+        .keepDisplaced(state, id)
+        .without(path(state, state.get(id)), CallRecord::isTaskCall)
+        .storeIn(state);
+  }
+
+  /** An open write that no task at its position resumes is kept for the loop's other items. */
+  private AttemptHistory keepDisplaced(RunState state, long id) {
+    String path = path(state, state.get(id));
+    AttemptHistory next = this;
+    for (List<CallRecord> task : calls.subMap(path, path + Character.MAX_VALUE).values()) {
+      for (CallRecord write : task) {
+        Optional<String> loop = findRestartedLoop(state, state.get(id), write);
+        if (loop.isPresent() && planned().noneMatch(it -> write.hasKey(it.key()))) {
+          next = next.plus(CallRecord.of(0, write.call().within(loop.get()), Optional.empty()));
+        }
+      }
+    }
+    return next;
   }
 
   private static RunState onDispatched(

@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallSummary;
@@ -10,6 +11,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import java.util.List;
 import java.util.Optional;
@@ -168,6 +170,19 @@ public record CallRecord(
   /** Returns whether it is the open call of a workflow's own task. */
   boolean isTaskCall() {
     return origin.isEmpty() && open.isPresent();
+  }
+
+  /** Returns whether it is a task's own open write, and has no identity that would find it. */
+  boolean isKnownOnlyByPosition() {
+    return origin.isEmpty()
+        && open.filter(it -> it.kind() != CallKind.WORKFLOW && it.kind() != CallKind.AGENT)
+            .filter(
+                it ->
+                    it.tool()
+                        .flatMap(ToolDefinition::action)
+                        .flatMap(action -> action.identityOf(it.arguments()))
+                        .isEmpty())
+            .isPresent();
   }
 
   boolean hasKey(String key) {

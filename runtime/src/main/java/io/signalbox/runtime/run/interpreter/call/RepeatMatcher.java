@@ -60,24 +60,26 @@ record RepeatMatcher(DecisionContext context, TaskExecution execution, String ta
     Predicate<CallRecord> isSame = it -> repeats(it.call(), versions);
     List<CallRecord> own =
         AttemptHistory.at(context.state(), execution).filter(CallRecord::isPlanned).toList();
+    Optional<CallRecord> open =
+        findOpen(versions.getLast())
+            .filter(it -> !it.call().calls(CallKind.WORKFLOW))
+            .filter(
+                it -> own.stream().noneMatch(kept -> kept.call().key().equals(it.call().key())));
     return own.stream()
         .filter(isSame)
         .min(Comparator.comparing(it -> it.call().result().isEmpty()))
         .or(
             () ->
-                findOpen(versions.getLast())
-                    .filter(
-                        it ->
-                            !it.call().calls(CallKind.WORKFLOW)
-                                && own.stream()
-                                    .noneMatch(kept -> kept.call().key().equals(it.call().key()))))
-        .or(() -> findMoved(isSame, versions.getFirst()));
+                open.filter(it -> isSameSince(it.id(), it.call().arguments(), versions.getLast())))
+        .or(() -> findMoved(isSame, versions.getFirst()).filter(isSame.or(_ -> open.isEmpty())))
+        .or(() -> open);
   }
 
   private Optional<CallRecord> findMoved(Predicate<CallRecord> isSame, JsonNode arguments) {
     String task = withoutIndexes(execution.task());
     List<CallRecord> calls =
-        Stream.concat(planned(), stranded())
+        Stream.of(planned(), stranded(), openOfOtherItems().filter(isSame))
+            .flatMap(it -> it)
             .filter(it -> !it.call().onlyReceived())
             .filter(
                 it ->
@@ -122,6 +124,20 @@ record RepeatMatcher(DecisionContext context, TaskExecution execution, String ta
         .all()
         .filter(it -> it.id() == RunState.ROOT)
         .filter(it -> !context.definition().steps().containsKey(it.call().task()))
+        .map(it -> it.with(it.outcome(), Optional.empty()));
+  }
+
+  /**
+   * Returns the open writes at the other positions of a loop that an operator has restarted. A try
+   * keeps no completed write, so its equal items would all ask.
+   */
+  private Stream<CallRecord> openOfOtherItems() {
+    RunState state = context.state();
+    return AttemptHistory.of(state)
+        .all()
+        .filter(it -> it.open().isPresent() && RepairState.of(state).follows(it))
+        .filter(it -> AttemptHistory.findRestartedLoop(state, execution, it).isPresent())
+        .filter(it -> hasTask(it.call().path()) && !hasPosition(it.call().path()))
         .map(it -> it.with(it.outcome(), Optional.empty()));
   }
 
