@@ -258,7 +258,7 @@ final class DecisionRule {
       case RunEvent.RunRetried _ -> {
         repairs++;
         boolean restarts = !interrupted.remove(decided.run()) || decided.endsTaskEarly();
-        writes.values().forEach(it -> it.onRunRetried(restarts));
+        writes.values().forEach(it -> it.onRunRetried(restarts, questions().mayMistakeItems()));
       }
       case RunEvent.RunCancelled _ ->
           ballots.values().stream()

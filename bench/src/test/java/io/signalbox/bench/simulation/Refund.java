@@ -109,7 +109,9 @@ final class Refund {
     }
 
     /** A person who retries is taken to have checked each write that they were asked about. */
-    void onRunRetried(boolean restarts) {
+    void onRunRetried(boolean restarts, boolean mayHaveMoved) {
+      // Once another item has had its place, a checked request that got an error counts as failed.
+      mayBeRepeated |= mayHaveMoved && wasRestarted && knowledge == Knowledge.TOLD && !endedAtProxy;
       awaitsPerson &= !wasReferred;
       wasRestarted |= restarts;
       wasKeptUnanswered =
