@@ -3,8 +3,8 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.jobs.PendingCallMarker;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.job.ModelToolCall;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,8 +81,19 @@ class JobWaitingJourney {
 
   private ExternalAgentSession waitingAgent() throws Exception {
     ExternalAgentSession agent = ExternalAgentSession.begin(client, name, "Pay");
-    assertThat(agent.step(1)).allMatch(it -> it.startsWith(JobRequest.NOT_YET));
+    for (ModelToolCall call : agent.think()) {
+      agent.saw(call, callUntilMarked(agent, call));
+    }
     return agent;
+  }
+
+  /** The result has no marker if the job did not answer within the hold. */
+  private static String callUntilMarked(ExternalAgentSession agent, ModelToolCall call)
+      throws Exception {
+    return Eventually.get(
+        "the call is pending",
+        () -> agent.call(call, 1),
+        PendingCallMarker.TEXT.asMatchPredicate());
   }
 
   private String pendingText() throws Exception {
@@ -160,8 +171,9 @@ class JobWaitingJourney {
   void aChainOfResponsesKeepsTheResult() throws Exception {
     JsonNode first = post("/v1/responses", "{model: m, input: Pay}").expect(200).json();
     String pending =
-        ExternalAgentSession.begin(client, name, "")
-            .call(new ModelToolCall("", name, Json.object().put("amount", 40)), 1);
+        callUntilMarked(
+            ExternalAgentSession.begin(client, name, ""),
+            new ModelToolCall("", name, Json.object().put("amount", 40)));
     crews.decide(name + ".job", "approve", "yes");
     MODEL.answers(_ -> StubOpenAiModel.says("done"));
 
