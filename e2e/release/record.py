@@ -30,7 +30,7 @@ class StageRecord:
     def __init__(self, root: Path, commit: Commit, stage: Stage) -> None:
         self.stage = stage
         jdk = Path(os.environ["JAVA_HOME"], "release").read_text()
-        self.inputs = digest(commit.hash(stage.docs), repr(stage), jdk, *map(_hash_data, stage.data))[:20]
+        self.inputs = digest(commit.hash(stage.docs, stage.tests), repr(stage), jdk, *map(_hash_data, stage.data))[:20]
         self.file = root / "results" / stage.name / self.inputs / "attempts.json"
 
     def attempts(self) -> list[Attempt]:

@@ -1,14 +1,18 @@
 """Reads commits from Git, and keeps the copy in which the stages run."""
 
 import hashlib
+import re
 import shutil
 import subprocess
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 
 HOME = Path(__file__).resolve().parents[2]
 #: The commit whose behaviour this build must keep, and to which an upgrade must be able to return.
 LAST_RELEASE = "9a3c54c17"
+TEST_FILE = re.compile(r".*/src/test/java/.*/\w+(Test|Journey)\.java|sdk/tests/test_\w+\.py")
+TEST_NAME = r"[A-Z]\w*(Test|Journey)|test_\w+"
 
 
 class CheckError(Exception):
@@ -49,16 +53,38 @@ class Commit:
         """Returns the documentation whose path starts with none of the prefixes."""
         return {it for it in self.files if is_documentation(it) and not it.startswith(docs)}
 
-    def hash(self, docs: tuple[str, ...]) -> str:
-        hidden = self.hidden(docs)
-        return digest(*(f"{content} {path}" for path, content in self.files.items() if path not in hidden))
+    def hash(self, docs: tuple[str, ...], tests: tuple[str, ...] | None) -> str:
+        """Covers the code, these pages, and these tests with all that they use. None stands for every test."""
+        left_out = self.hidden(docs) | (set() if tests is None else self._unused_tests(tests))
+        return digest(*(f"{content} {path}" for path, content in self.files.items() if path not in left_out))
+
+    def _unused_tests(self, tests: tuple[str, ...]) -> set[str]:
+        """A test file counts as used if any other used file contains its name."""
+        used = list({*tests, *self._mentions.get("", ())})
+        for name in used:
+            used += self._mentions.get(name, set()) - set(used)
+        return {path for path, name in self._test_files.items() if name not in used}
+
+    @cached_property
+    def _test_files(self) -> dict[str, str]:
+        return {it: Path(it).stem for it in self.files if TEST_FILE.fullmatch(it)}
+
+    @cached_property
+    def _mentions(self) -> dict[str, set[str]]:
+        """Maps a test to the tests that its file names. The empty key has those that other Java and Python files name."""
+        names, mentions = set(self._test_files.values()), dict[str, set[str]]()
+        found = git(self.repository, "grep", "-owE", TEST_NAME, self.id, "--", "*.java", "sdk/*.py") if names else ""
+        for _, path, name in (it.split(":") for it in found.splitlines()):
+            if name in names:
+                mentions.setdefault(self._test_files.get(path, ""), set()).add(name)
+        return mentions
 
     def containing(self, text: str, *patterns: str) -> list[Path]:
         found = git(self.repository, "grep", "-lF", text, self.id, "--", *patterns)
         return [Path(it.partition(":")[2]) for it in found.splitlines()]
 
     def check_out(self, copy: Path, docs: tuple[str, ...]) -> None:
-        """Leaves exactly the hashed files in the copy, so a stage cannot depend on a page that it has not declared."""
+        """Leaves only the hashed pages in the copy, so a stage cannot depend on a page that it has not declared."""
         if not copy.exists():
             partial = copy.with_suffix(".partial")
             shutil.rmtree(partial, ignore_errors=True)

@@ -45,6 +45,8 @@ class Stage:
     data: tuple[str, ...] = ()
     #: Patterns of the tests that are not this stage's to run.
     may_skip: tuple[str, ...] = (*MEASUREMENTS, *(f"{it}#*" for it in CONFORMANCE))
+    #: The test classes or files of this commit that the command runs. None stands for any of them.
+    tests: tuple[str, ...] | None = None
 
     @property
     def docs(self) -> tuple[str, ...]:
@@ -55,11 +57,12 @@ def plan(commit: Commit) -> Iterator[Stage]:
     for name in subprocess.check_output([commit.repository / "e2e/run-tests", "--stages"], text=True, timeout=60).split():
         yield Stage(f"ci/{name}", f"{TEST} --stage {name}")
     reports = tuple(f"TEST-*.{it}.xml" for it in CONFORMANCE)
-    yield Stage("conformance", f"{TEST} {','.join(CONFORMANCE)}", reports, data=("SIGNALBOX_CTK", "JQ_TESTS"), may_skip=())
+    suites = ("SIGNALBOX_CTK", "JQ_TESTS")
+    yield Stage("conformance", f"{TEST} {','.join(CONFORMANCE)}", reports, data=suites, may_skip=(), tests=CONFORMANCE)
     journeys, _ = select_journeys(released_sources())
     for number, start in enumerate(range(0, len(journeys), JOURNEYS_PER_STAGE), 1):
         names = " ".join(journeys[start : start + JOURNEYS_PER_STAGE])
-        yield Stage(f"compatibility/{number}", f"{TEST} --compatibility {names}", reports=())
+        yield Stage(f"compatibility/{number}", f"{TEST} --compatibility {names}", reports=(), tests=())
     yield from _simulations(commit)
     yield from _long_tier(commit)
     yield Stage("coverage", f"{TEST} --coverage", reports=("TEST-*.CoverageJourney.xml",))
@@ -70,21 +73,22 @@ def plan(commit: Commit) -> Iterator[Stage]:
 def _simulations(commit: Commit) -> Iterator[Stage]:
     for path in map(Path, commit.files):
         if path.match("bench/planted-faults/*.patch"):
-            yield Stage(f"planted/{path.stem}", f"bench/planted-faults/run {path.stem}", reports=())
+            yield Stage(f"planted/{path.stem}", f"bench/planted-faults/run {path.stem}", reports=(), tests=())
     # New code gets new seeds. The same code gets the same ones, so a second attempt cannot evade a violation.
-    first = int(commit.hash(())[:12], 16)
+    first = int(commit.hash((), ())[:12], 16)
     for index in range(SEED_STAGES):
-        yield Stage(f"seeds/{index + 1}", f"bench/simulate {HISTORIES_PER_STAGE} {first + index * HISTORIES_PER_STAGE}", reports=())
+        command = f"bench/simulate {HISTORIES_PER_STAGE} {first + index * HISTORIES_PER_STAGE}"
+        yield Stage(f"seeds/{index + 1}", command, reports=(), tests=())
 
 
 def _long_tier(commit: Commit) -> Iterator[Stage]:
     options = f"-Dtests.tags=long -Dsignalbox.upgrade.from={LAST_RELEASE} -Dsignalbox.rollback.from={LAST_RELEASE}"
     for name in sorted({it.stem for it in commit.containing('@Tag("long")', "*.java")}):
-        yield Stage("rollback" if name == "PartitionsJourney" else f"long/{name}", f"{TEST} --long {name} {options}")
+        yield Stage("rollback" if name == "PartitionsJourney" else f"long/{name}", f"{TEST} --long {name} {options}", tests=(name,))
     for path in commit.containing("pytest.mark.long", "sdk/tests/*.py"):
         command = f"SIGNALBOX_BACKGROUND_CACHE=off sdk/examine target/client-reports -m long -k {path.name}"
-        yield Stage(f"long/sdk/{path.stem}", command)
+        yield Stage(f"long/sdk/{path.stem}", command, tests=(path.stem,))
     # Without a network namespace, the tests with Keycloak end before they write a report.
-    yield Stage("long/console", f"{TEST} --long console", reports=("TEST-keycloak.*", "TEST-mcp-sign-in.*"))
+    yield Stage("long/console", f"{TEST} --long console", reports=("TEST-keycloak.*", "TEST-mcp-sign-in.*"), tests=())
     split = "-Dtests.excludedTags=long -Dtests.nodes=split -Dsignalbox.cluster.max-message-size=16MiB"
     yield Stage("long/two-nodes", f"{TEST} --long 'io/signalbox/journey/*Journey' {split}")

@@ -6,7 +6,7 @@ import multiprocessing
 import os
 import signal
 import subprocess
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import pytest
@@ -32,7 +32,7 @@ class Project:
 
     def commit(self, files: dict[str, str]) -> None:
         for name, text in files.items():
-            (self.home / name).parent.mkdir(exist_ok=True)
+            (self.home / name).parent.mkdir(parents=True, exist_ok=True)
             (self.home / name).write_text(text)
             (self.home / name).chmod(0o755)
         git(self.home, "add", "--all")
@@ -75,6 +75,26 @@ def test_a_guide_repeats_only_its_readers_and_code_repeats_everything(project: P
     project.commit({"code": "2"})
     assert project.check(*stages) == ["passed", "passed"]
     assert project.started() == ["rollback", "archive", "archive", "rollback", "archive"]
+
+
+@pytest.mark.parametrize(
+    ("changed", "repeated"),
+    [
+        ("OtherJourney", ["every"]),
+        ("OwnJourney", ["every", "own"]),
+        ("BaseTest", ["every", "own"]),
+        ("Fixture", ["every", "own", "none"]),
+        ("SharedTest", ["every", "own", "none"]),
+    ],
+)
+def test_a_changed_test_repeats_the_stages_that_can_use_it(project: Project, changed: str, repeated: list[str]) -> None:
+    uses = {"OwnJourney": "MiddleTest", "MiddleTest": "BaseTest", "Fixture": "SharedTest"}
+    names = [*uses, "BaseTest", "SharedTest", "OtherJourney"]
+    project.commit({f"e2e/src/test/java/a/{it}.java": f"class {it} {{ {uses.get(it, 'int')} field; }}" for it in names})
+    stages = stage("every"), replace(stage("own"), tests=("OwnJourney",)), replace(stage("none"), tests=())
+    project.check(*stages)
+    project.commit({f"e2e/src/test/java/a/{changed}.java": f"final class {changed} {{ {uses.get(changed, 'int')} field; }}"})
+    assert [it.stage.name for it in project.records(*stages) if it.state() == "pending"] == repeated
 
 
 def test_a_stage_sees_only_its_inputs(project: Project, monkeypatch: pytest.MonkeyPatch) -> None:
