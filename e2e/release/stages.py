@@ -29,8 +29,9 @@ CONFORMANCE = ("ConformanceKitTest", "ConformanceKitJourney", "JqSuiteTest")
 #: These are tools that print figures for a user's own files.
 MEASUREMENTS = ("CodingAgentsPolicyTest#measure", "RecordedSessionsTest#*")
 JOURNEYS_PER_STAGE = 8
-SEED_STAGES = 10
-HISTORIES_PER_STAGE = 5000
+SEED_STAGES = 2
+#: The compiler needs about 5,000 histories to warm up, so a stage plays many more.
+HISTORIES_PER_STAGE = 25_000
 
 
 @dataclass(frozen=True)
