@@ -83,9 +83,9 @@ def _simulations(commit: Commit) -> Iterator[Stage]:
 
 
 def _long_tier(commit: Commit) -> Iterator[Stage]:
-    options = f"-Dtests.tags=long -Dsignalbox.upgrade.from={LAST_RELEASE} -Dsignalbox.rollback.from={LAST_RELEASE}"
+    options = f"-Dtests.timeout=20m -Dsignalbox.upgrade.from={LAST_RELEASE} -Dsignalbox.rollback.from={LAST_RELEASE}"
     for name in sorted({it.stem for it in commit.containing('@Tag("long")', "*.java")}):
-        yield Stage("rollback" if name == "PartitionsJourney" else f"long/{name}", f"{TEST} --long {name} {options}", tests=(name,))
+        yield Stage("rollback" if name == "PartitionsJourney" else f"long/{name}", f"{TEST} --stage long/{name} {options}", tests=(name,))
     for path in commit.containing("pytest.mark.long", "sdk/tests/*.py"):
         command = f"SIGNALBOX_BACKGROUND_CACHE=off sdk/examine target/client-reports -m long -k {path.name}"
         yield Stage(f"long/sdk/{path.stem}", command, tests=(path.stem,))
