@@ -51,4 +51,4 @@ def test_the_plan_has_every_kind_of_stage_and_its_pages_exist() -> None:
     assert len(names) == len(set(names))
     assert {*DOCS, "conformance", "compatibility/1", "seeds/1", "planted/permission-anybody-approves", "rollback"} <= set(names)
     for prefix in {it for prefixes in DOCS.values() for it in prefixes}:
-        assert commit.hash((prefix,)) != commit.hash(()), prefix
+        assert commit.hash((prefix,), None) != commit.hash((), None), prefix

@@ -6,6 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import io.signalbox.protocol.Json;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
@@ -26,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class ModelFaultsJourney {
   private static final StubOpenAiModel GOOD = StubOpenAiModel.open();
+  private static final Socket CLOSED = new Socket();
   private static final String BEGUN =
       "data: {\"choices\":[{\"delta\":{\"content\":\"half of it..\"}}]}\n\n";
   private static final String ENDED =
@@ -56,10 +61,14 @@ class ModelFaultsJourney {
   private final Client client = GATEWAY.client();
   private final Crews crews = new Crews(client);
 
+  /** A bound socket that does not listen refuses connections, and no server can take its port. */
   private static String closed() {
-    try (RecordingService gone = StubOpenAiModel.open().outside()) {
-      return gone.url();
+    try {
+      CLOSED.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+    return "http://127.0.0.1:" + CLOSED.getLocalPort();
   }
 
   @BeforeAll
@@ -69,8 +78,9 @@ class ModelFaultsJourney {
   }
 
   @AfterAll
-  static void close() {
+  static void close() throws IOException {
     GOOD.outside().close();
+    CLOSED.close();
   }
 
   private static void fail(HttpExchange exchange) throws IOException {

@@ -575,7 +575,7 @@ class SafeDefaultsJourney {
     admin.put("/v1/mcp-servers/" + team, server.formatted("pay")).expect(200);
     admin.get("/v1/tools/" + team + ".pay").expect(200);
     String bare = "{transport: http, url: '%s/mcp'}".formatted(shop.url());
-    assertThat(text(admin.put("/v1/mcp-servers/" + team, bare).expect(safe ? 422 : 201)))
+    assertThat(text(admin.put("/v1/mcp-servers/" + team, bare).expect(safe ? 422 : 200)))
         .contains("'approvers: []'");
     admin
         .put("/v1/mcp-servers/" + team, server.formatted("pay").replace("'role:admin'", ""))
