@@ -101,6 +101,11 @@ class ListenJourney {
         """);
     client.start("needle", "id: needle\ninput: {straw: sharp}");
     client.waiting("needle", "event");
+    // A plan that PostgreSQL keeps from now on would scan the table.
+    change("alter table subscription set (autovacuum_enabled = off); analyze subscription");
+    for (int i = 0; i < 40; i++) {
+      publisher.publish("early-" + i, "hay", "{straw: dull}");
+    }
     change(
         """
         insert into subscription (tenant, run, id, slot, type, shape, extractors, key, filter)

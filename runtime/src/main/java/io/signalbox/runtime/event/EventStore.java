@@ -152,6 +152,7 @@ final class EventStore {
     List<RunId> freed =
         database.callBlocking(
             connection -> {
+              Sql.forceIndexScans(connection);
               SubscriptionTable.replace(connection, changes);
               List<RunId> emptied = DeliveryTable.close(connection, ended);
               DeliveryTable.resume(connection, open, settings);
@@ -454,6 +455,7 @@ final class EventStore {
     }
 
     private void find(Connection connection, ChunkConsumer consumer) throws SQLException {
+      Sql.forceIndexScans(connection);
       List<Probe> probes = probes(shapes(connection));
       if (probes.isEmpty()) {
         return;
