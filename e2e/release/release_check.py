@@ -17,9 +17,9 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 import supervisor
-from record import Attempt, StageRecord
+from record import Attempt, StageRecord, read_saved, save
 from reports import EXIT_SKIPPED, Outcome, read_cases
-from repository import HOME, CheckError, Commit, git
+from repository import HOME, SAVED_RECORD, CheckError, Commit, git
 from stages import Stage, plan
 
 EXIT_PENDING = 3
@@ -66,12 +66,13 @@ def find_reports(copy: Path) -> list[Path]:
 
 def run_stage(root: Path, commit: Commit, record: StageRecord, deadline: float) -> Attempt | None:
     """Returns None if the time limit interrupts the stage."""
-    stage, copy, log = record.stage, root / "copy", record.log(len(record.attempts()) + 1)
+    started = record.next_start()
+    stage, copy, log = record.stage, root / "copy", record.log(started)
     log.parent.mkdir(parents=True, exist_ok=True)
     say(f"  Its output is in {log}.")
     if missing := [it for it in stage.data if not os.path.isdir(os.environ.get(it, ""))]:
         log.write_text(detail := f"These variables must name the folders of their test suites: {_some(missing)}.")
-        return Attempt("skipped", detail, commit.id, 0)
+        return Attempt(started, "skipped", detail, commit.id, 0)
     environment = {name: value for name, value in os.environ.items() if not WITHHELD.fullmatch(name)}
     environment |= {it: os.path.abspath(os.environ[it]) for it in stage.data}
 
@@ -88,7 +89,8 @@ def run_stage(root: Path, commit: Commit, record: StageRecord, deadline: float) 
         code = execute(stage.command)
     if code is None and time.monotonic() >= deadline:
         return None
-    return Attempt(*judge(stage, code, find_reports(copy)), commit.id, round(time.monotonic() - begun))
+    outcome, detail = judge(stage, code, find_reports(copy))
+    return Attempt(started, outcome, detail.replace(f"{copy}/", ""), commit.id, round(time.monotonic() - begun))
 
 
 @contextmanager
@@ -131,9 +133,10 @@ def print_states(records: list[StageRecord], *, every: bool) -> None:
     for record in records:
         if every or record.state() not in ("passed", "pending"):
             print(f"{record.state():8} {record.stage.name}")
-            for number, attempt in enumerate(record.attempts(), 1):
+            for attempt in record.attempts():
                 if attempt.detail and record.state() != "passed":
-                    print(f"{'':8} {attempt.detail} See {record.log(number)}.")
+                    log = record.log(attempt.started)
+                    print(f"{'':8} {attempt.detail}", f"See {log}." if log.exists() else "Its log is not on this machine.")
     counts: Counter[str] = Counter(it.state() for it in records)
     print("Stages: " + ", ".join(f"{counts[it]} {it}" for it in ("passed", "flaky", "failed", "skipped", "pending")))
 
@@ -166,16 +169,25 @@ def main() -> int:
     parser.add_argument("--list", action="store_true", help="Print the state of each stage, and run none.")
     parser.add_argument("--time-limit", type=parse_duration, default=math.inf, metavar="TIME", help="Stop after a time such as 45m or 2h.")
     parser.add_argument("--json", action="store_true", help="Print the states and all attempts as JSON.")
+    parser.add_argument("--save", action="store_true", help=f"Write the attempts of all stages to {SAVED_RECORD}, and run none.")
     options = parser.parse_intermixed_args()
+    if options.save and (options.stages or options.list or options.json):
+        parser.error("--save always covers all stages, and cannot be combined with a stage, --list or --json.")
     if sys.platform != "linux":
         raise CheckError("The release check needs Linux.")
-    if git(HOME, "status", "--porcelain", "e2e/release", "e2e/run-tests"):
+    if git(HOME, "status", "--porcelain", "e2e/release", "e2e/run-tests", f":!{SAVED_RECORD}*"):
         raise CheckError("e2e/release or e2e/run-tests has uncommitted changes. They define the stages, so commit them first.")
-    if git(HOME, "status", "--porcelain"):
+    if git(HOME, "status", "--porcelain", f":!{SAVED_RECORD}"):
         say("The check covers the commit HEAD, without your uncommitted changes.")
     root = Path(os.environ.get("SIGNALBOX_RELEASE_CHECK") or HOME / "target/release-check").resolve()
     commit = Commit.head(HOME)
-    records = [StageRecord(root, commit, it) for it in select(list(plan(commit)), options.stages)]
+    saved = read_saved(HOME / SAVED_RECORD)
+    records = [StageRecord(root, commit, it, saved) for it in select(list(plan(commit)), options.stages)]
+    if options.save:
+        print(f"Saved {save(HOME / SAVED_RECORD, records)} of {len(records)} stages in {SAVED_RECORD}. Commit that file.")
+        if outdated := saved.keys() - {(it.stage.name, it.inputs) for it in records}:
+            print(f"Earlier results that were removed because their files, data or JDK differ: {len(outdated)}.")
+        return 0
     if not options.list:
         resume(root, commit, records, options.time_limit)
     if options.json:

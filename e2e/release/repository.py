@@ -1,18 +1,21 @@
 """Reads commits from Git, and keeps the copy in which the stages run."""
 
 import hashlib
-import re
+import io
 import shutil
 import subprocess
+from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
+from usage import UsageGraph
+
 HOME = Path(__file__).resolve().parents[2]
 #: The commit whose behaviour this build must keep, and to which an upgrade must be able to return.
 LAST_RELEASE = "9a3c54c17"
-TEST_FILE = re.compile(r".*/src/test/java/.*/\w+(Test|Journey)\.java|sdk/tests/test_\w+\.py")
-TEST_NAME = r"[A-Z]\w*(Test|Journey)|test_\w+"
+#: The attempts that travel with the repository. No stage sees this file.
+SAVED_RECORD = "e2e/release/record.jsonl"
 
 
 class CheckError(Exception):
@@ -50,34 +53,41 @@ class Commit:
         return Commit(repository, name, {path: content for content, _, path in entries})
 
     def hidden(self, docs: tuple[str, ...]) -> set[str]:
-        """Returns the documentation whose path starts with none of the prefixes."""
-        return {it for it in self.files if is_documentation(it) and not it.startswith(docs)}
+        """Returns the saved record, and the documentation whose path starts with none of the prefixes."""
+        return {SAVED_RECORD, *(it for it in self._pages if not it.startswith(docs))}
 
     def hash(self, docs: tuple[str, ...], tests: tuple[str, ...] | None) -> str:
         """Covers the code, these pages, and these tests with all that they use. None stands for every test."""
-        left_out = self.hidden(docs) | (set() if tests is None else self._unused_tests(tests))
-        return digest(*(f"{content} {path}" for path, content in self.files.items() if path not in left_out))
+        used = self.usage.tests if tests is None else self.usage.shared | self.usage.with_used(self.usage.find(tests))
+        return digest(self._code_hash, self.hash_files(used | (self._pages - self.hidden(docs))))
 
-    def _unused_tests(self, tests: tuple[str, ...]) -> set[str]:
-        """A test file counts as used if any other used file contains its name."""
-        used = list({*tests, *self._mentions.get("", ())})
-        for name in used:
-            used += self._mentions.get(name, set()) - set(used)
-        return {path for path, name in self._test_files.items() if name not in used}
+    def hash_files(self, paths: Iterable[str]) -> str:
+        return digest(*(f"{self.files[it]} {it}" for it in sorted(paths)))
 
     @cached_property
-    def _test_files(self) -> dict[str, str]:
-        return {it: Path(it).stem for it in self.files if TEST_FILE.fullmatch(it)}
+    def code(self) -> set[str]:
+        """The files that are inputs of every stage, whether anything names them or not."""
+        return self.files.keys() - self.hidden(()) - self.usage.tests
 
     @cached_property
-    def _mentions(self) -> dict[str, set[str]]:
-        """Maps a test to the tests that its file names. The empty key has those that other Java and Python files name."""
-        names, mentions = set(self._test_files.values()), dict[str, set[str]]()
-        found = git(self.repository, "grep", "-owE", TEST_NAME, self.id, "--", "*.java", "sdk/*.py") if names else ""
-        for _, path, name in (it.split(":") for it in found.splitlines()):
-            if name in names:
-                mentions.setdefault(self._test_files.get(path, ""), set()).add(name)
-        return mentions
+    def _code_hash(self) -> str:
+        return self.hash_files(self.code)
+
+    @cached_property
+    def _pages(self) -> set[str]:
+        return set(filter(is_documentation, self.files))
+
+    @cached_property
+    def usage(self) -> UsageGraph:
+        hidden = self.hidden(())
+        objects = {path: entry.split()[2] for path, entry in self.files.items() if path not in hidden and " blob " in entry}
+        command = ["git", "-C", str(self.repository), "cat-file", "--batch=%(objectsize)", "--buffer"]
+        done = subprocess.run(command, input="\n".join(objects.values()).encode(), capture_output=True, timeout=600)
+        if done.returncode:
+            raise CheckError(f"git cat-file failed in {self.repository}: {done.stderr.decode().strip()}")
+        # Each file follows a line with its size, and ends with an added line break.
+        output = io.BytesIO(done.stdout)
+        return UsageGraph({path: output.read(int(output.readline()) + 1).decode(errors="replace") for path in objects})
 
     def containing(self, text: str, *patterns: str) -> list[Path]:
         found = git(self.repository, "grep", "-lF", text, self.id, "--", *patterns)

@@ -1,11 +1,12 @@
 """Lists the stages that a release must pass."""
 
+import re
 import subprocess
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from compatibility import released_sources, select_journeys
+from compatibility import ADAPTERS, SOURCES, TOOLS, released_sources, select_journeys, with_fixtures
 from repository import LAST_RELEASE, Commit
 
 TEST = "./signalbox test"
@@ -32,6 +33,9 @@ JOURNEYS_PER_STAGE = 8
 SEED_STAGES = 2
 #: The compiler needs about 5,000 histories to warm up, so a stage plays many more.
 HISTORIES_PER_STAGE = 25_000
+SIMULATOR = "bench/simulate"
+#: These files belong neither to the product nor to the simulator, although they are inputs of every stage.
+OTHER_TEST_SUPPORT = re.compile(r"(e2e|sdk/tests|http-api/console/journeys|\.github)/.*|(?!bench/).*/src/test/.*|.*\.test\.\w+")
 
 
 @dataclass(frozen=True)
@@ -46,7 +50,7 @@ class Stage:
     data: tuple[str, ...] = ()
     #: Patterns of the tests that are not this stage's to run.
     may_skip: tuple[str, ...] = (*MEASUREMENTS, *(f"{it}#*" for it in CONFORMANCE))
-    #: The test classes or files of this commit that the command runs. None stands for any of them.
+    #: The test files that the command runs or reads, as names, paths or folders that end in a slash. None stands for all of them.
     tests: tuple[str, ...] | None = None
 
     @property
@@ -60,26 +64,37 @@ def plan(commit: Commit) -> Iterator[Stage]:
     reports = tuple(f"TEST-*.{it}.xml" for it in CONFORMANCE)
     suites = ("SIGNALBOX_CTK", "JQ_TESTS")
     yield Stage("conformance", f"{TEST} {','.join(CONFORMANCE)}", reports, data=suites, may_skip=(), tests=CONFORMANCE)
-    journeys, _ = select_journeys(released_sources())
-    for number, start in enumerate(range(0, len(journeys), JOURNEYS_PER_STAGE), 1):
-        names = " ".join(journeys[start : start + JOURNEYS_PER_STAGE])
-        yield Stage(f"compatibility/{number}", f"{TEST} --compatibility {names}", reports=(), tests=())
-    yield from _simulations(commit)
+    yield from _compatibility(commit)
+    yield from simulations(commit)
     yield from _long_tier(commit)
     yield Stage("coverage", f"{TEST} --coverage", reports=("TEST-*.CoverageJourney.xml",))
     archive = "rm -rf target/distribution && ./signalbox package && deploy/rehearse target/distribution/signalbox-*.tar.gz"
     yield Stage("archive", archive, reports=())
 
 
-def _simulations(commit: Commit) -> Iterator[Stage]:
+def _compatibility(commit: Commit) -> Iterator[Stage]:
+    sources = released_sources()
+    journeys, _ = select_journeys(sources)
+    for number, start in enumerate(range(0, len(journeys), JOURNEYS_PER_STAGE), 1):
+        names = journeys[start : start + JOURNEYS_PER_STAGE]
+        # The release's classes hide the current ones of the same name. Any other class that they name is a current one.
+        released = {f"{SOURCES}/{it}.java": sources[it] for it in with_fixtures(names, sources)}
+        named = {it for path, source in released.items() for it in commit.usage.named_in(path, source)} - released.keys()
+        tests = (*sorted(ADAPTERS | TOOLS | named), "TestWorker", "e2e/release/excused-tests.txt")
+        yield Stage(f"compatibility/{number}", f"{TEST} --compatibility {' '.join(names)}", reports=(), tests=tests)
+
+
+def simulations(commit: Commit) -> Iterator[Stage]:
     for path in map(Path, commit.files):
         if path.match("bench/planted-faults/*.patch"):
-            yield Stage(f"planted/{path.stem}", f"bench/planted-faults/run {path.stem}", reports=(), tests=())
+            runner = "bench/planted-faults/run"
+            yield Stage(f"planted/{path.stem}", f"{runner} {path.stem}", reports=(), tests=(runner, SIMULATOR, str(path)))
     # New code gets new seeds. The same code gets the same ones, so a second attempt cannot evade a violation.
-    first = int(commit.hash((), ())[:12], 16)
+    product = {it for it in commit.code if not OTHER_TEST_SUPPORT.fullmatch(it)}
+    first = int(commit.hash_files(product | commit.usage.with_used(commit.usage.find([SIMULATOR])))[:12], 16)
     for index in range(SEED_STAGES):
-        command = f"bench/simulate {HISTORIES_PER_STAGE} {first + index * HISTORIES_PER_STAGE}"
-        yield Stage(f"seeds/{index + 1}", command, reports=(), tests=())
+        command = f"{SIMULATOR} {HISTORIES_PER_STAGE} {first + index * HISTORIES_PER_STAGE}"
+        yield Stage(f"seeds/{index + 1}", command, reports=(), tests=(SIMULATOR,))
 
 
 def _long_tier(commit: Commit) -> Iterator[Stage]:
@@ -90,6 +105,7 @@ def _long_tier(commit: Commit) -> Iterator[Stage]:
         command = f"SIGNALBOX_BACKGROUND_CACHE=off sdk/examine target/client-reports -m long -k {path.name}"
         yield Stage(f"long/sdk/{path.stem}", command, tests=(path.stem,))
     # Without a network namespace, the tests with Keycloak end before they write a report.
-    yield Stage("long/console", f"{TEST} --long console", reports=("TEST-keycloak.*", "TEST-mcp-sign-in.*"), tests=())
+    reports = "TEST-keycloak.*", "TEST-mcp-sign-in.*"
+    yield Stage("long/console", f"{TEST} --long console", reports, tests=("http-api/console/journeys/",))
     split = "-Dtests.excludedTags=long -Dtests.nodes=split -Dsignalbox.cluster.max-message-size=16MiB"
     yield Stage("long/two-nodes", f"{TEST} --long 'io/signalbox/journey/*Journey' {split}")

@@ -52,3 +52,25 @@ def test_the_plan_has_every_kind_of_stage_and_its_pages_exist() -> None:
     assert {*DOCS, "conformance", "compatibility/1", "seeds/1", "planted/permission-anybody-approves", "rollback"} <= set(names)
     for prefix in {it for prefixes in DOCS.values() for it in prefixes}:
         assert commit.hash((prefix,), None) != commit.hash((), None), prefix
+
+
+@needs_release
+def test_the_stages_of_this_repository_use_their_own_test_files_only() -> None:
+    commit = Commit.head(HOME)
+    usage = commit.usage
+    used = {it.name: usage.shared | usage.with_used(usage.find(it.tests)) for it in plan(commit) if it.tests is not None}
+
+    # This class runs the tests that it finds in its folder.
+    scanner = "long/TransitionsTest"
+    assert {it for it in usage.tests if "/runtime/run/interpreter/" in it} <= used[scanner]
+
+    def groups(name: str) -> set[str]:
+        [path] = usage.find([name])
+        return {stage.partition("/")[0] for stage, paths in used.items() if path in paths and stage != scanner}
+
+    assert groups("SimulationCampaign") == {"planted", "seeds"}
+    assert groups("e2e/release/excused-tests.txt") == {"compatibility"}
+    assert groups("http-api/console/journeys/setup.test.mjs") == {"long"}
+    assert groups("e2e/release/test_resume.py") == set()
+    assert "compatibility" in groups("LiveGateway") and "seeds" not in groups("LiveGateway")
+    assert usage.find(["TestWorker", "ScaledTimeoutInterceptor"]) <= usage.shared

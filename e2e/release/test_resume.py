@@ -4,17 +4,19 @@ import fcntl
 import math
 import multiprocessing
 import os
+import shutil
 import signal
 import subprocess
+import sys
 from dataclasses import dataclass, replace
 from pathlib import Path
 
 import pytest
 import supervisor
-from record import StageRecord
-from release_check import exit_code, judge, locked, resume, select
-from repository import HOME, CheckError, Commit, git
-from stages import Stage
+from record import StageRecord, read_saved, save
+from release_check import exit_code, judge, locked, print_states, resume, select
+from repository import HOME, SAVED_RECORD, CheckError, Commit, git
+from stages import Stage, simulations
 
 PASSED = '<testcase classname="a.OneTest" name="passes()"/>'
 SKIPPED = '<testcase classname="a.OneTest" name="skips()"><skipped/></testcase>'
@@ -39,7 +41,17 @@ class Project:
         git(self.home, "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "--message", "Change files")
 
     def records(self, *stages: Stage) -> list[StageRecord]:
-        return [StageRecord(self.root, Commit.head(self.home), it) for it in stages]
+        commit, saved = Commit.head(self.home), read_saved(self.home / SAVED_RECORD)
+        return [StageRecord(self.root, commit, it, saved) for it in stages]
+
+    def save(self, *stages: Stage) -> str:
+        save(self.home / SAVED_RECORD, self.records(*stages))
+        self.commit({})
+        return (self.home / SAVED_RECORD).read_text()
+
+    def clone(self) -> "Project":
+        git(self.home.parent, "clone", self.home, "clone")
+        return Project(self.home.with_name("clone"), self.root.with_name("clone-record"))
 
     def check(self, *stages: Stage, seconds: float = math.inf) -> list[str]:
         records = self.records(*stages)
@@ -77,24 +89,145 @@ def test_a_guide_repeats_only_its_readers_and_code_repeats_everything(project: P
     assert project.started() == ["rollback", "archive", "archive", "rollback", "archive"]
 
 
+JAVA = "e2e/src/test/java/io/signalbox"
+SIMULATION = "bench/src/test/java/io/signalbox/sim"
+BROWSER = "http-api/console/journeys"
+SOURCES = {
+    f"{JAVA}/a/OwnJourney.java": 'import io.signalbox.b.Imported; Fixture f; Second s; Far far; String url = "//"; BaseTest b; // Unused',
+    f"{JAVA}/a/Fixture.java": 'Deep deep; String program = "io.signalbox.c." + "Joined";',
+    f"{JAVA}/a/Pair.java": "package io.signalbox.a;\nclass Pair {}\nfinal class Second {}",
+    f"{JAVA}/a/ScanTest.java": "Files.list(getCodeSource().getLocation());",
+    f"{JAVA}/b/Imported.java": "import io.signalbox.d.*; Starred starred;",
+    **{f"{JAVA}/{it}.java": "" for it in ("a/Deep", "a/Unused", "a/OtherJourney", "a/package-info", "b/Far", "b/BaseTest")},
+    **{f"{JAVA}/{it}.java": "" for it in ("c/Joined", "d/Starred", "e/Service", "e/Worker", "e/Replaced", "e/package-info")},
+    "e2e/src/test/resources/META-INF/services/Extension": "io.signalbox.e.Service",
+    "e2e/run-job": "java io.signalbox.e.Worker",
+    "core/src/main/java/io/signalbox/e/Replaced.java": "OtherJourney journey;",
+    f"{SIMULATION}/Campaign.java": "Checker checker;",
+    f"{SIMULATION}/Checker.java": "",
+    "bench/simulate": "java io.signalbox.sim.Campaign",
+    "bench/planted-faults/run": "bench/simulate",
+    "bench/planted-faults/first-fault.patch": "",
+    "bench/planted-faults/second-fault.patch": "",
+    f"{BROWSER}/setup.test.mjs": "import './pages.mjs'",
+    f"{BROWSER}/pages.mjs": "",
+    "scripts/measure.sh": f"#!/bin/sh\n# Unlike setup.test.mjs\nnode {BROWSER}/pages.mjs",
+    "e2e/release/excused-tests.txt": "OtherJourney#pays: It paid twice.",
+    "e2e/release/test_resume.py": "",
+}
+SEEDS = "seeds/1 seeds/2"
+SIMULATIONS = f"planted/first-fault planted/second-fault {SEEDS}"
+ALL = f"own scan excuses browser {SIMULATIONS}"
+
+
 @pytest.mark.parametrize(
     ("changed", "repeated"),
     [
-        ("OtherJourney", ["every"]),
-        ("OwnJourney", ["every", "own"]),
-        ("BaseTest", ["every", "own"]),
-        ("Fixture", ["every", "own", "none"]),
-        ("SharedTest", ["every", "own", "none"]),
+        *((f"{JAVA}/{it}.java", "own scan") for it in ("a/OwnJourney", "a/Deep", "a/Pair", "a/package-info")),
+        *((f"{JAVA}/{it}.java", "own scan") for it in ("b/Imported", "b/BaseTest", "c/Joined", "d/Starred")),
+        *((f"{JAVA}/{it}.java", "scan") for it in ("a/Unused", "a/OtherJourney", "b/Far")),
+        *((f"{JAVA}/{it}.java", ALL) for it in ("e/Service", "e/Worker", "e/Replaced", "e/package-info")),
+        (f"{SIMULATION}/Checker.java", f"scan {SIMULATIONS}"),
+        ("bench/planted-faults/first-fault.patch", "planted/first-fault"),
+        ("e2e/release/excused-tests.txt", "excuses"),
+        ("e2e/release/test_resume.py", ""),
+        (f"{BROWSER}/setup.test.mjs", "browser"),
+        (f"{BROWSER}/pages.mjs", ALL),
+        ("e2e/run-job", ALL),
+        ("code", ALL),
     ],
 )
-def test_a_changed_test_repeats_the_stages_that_can_use_it(project: Project, changed: str, repeated: list[str]) -> None:
-    uses = {"OwnJourney": "MiddleTest", "MiddleTest": "BaseTest", "Fixture": "SharedTest"}
-    names = [*uses, "BaseTest", "SharedTest", "OtherJourney"]
-    project.commit({f"e2e/src/test/java/a/{it}.java": f"class {it} {{ {uses.get(it, 'int')} field; }}" for it in names})
-    stages = stage("every"), replace(stage("own"), tests=("OwnJourney",)), replace(stage("none"), tests=())
-    project.check(*stages)
-    project.commit({f"e2e/src/test/java/a/{changed}.java": f"final class {changed} {{ {uses.get(changed, 'int')} field; }}"})
-    assert [it.stage.name for it in project.records(*stages) if it.state() == "pending"] == repeated
+def test_a_changed_file_repeats_only_the_stages_that_can_use_it(project: Project, changed: str, repeated: str) -> None:
+    uses = {"own": "OwnJourney", "scan": "ScanTest", "excuses": "e2e/release/excused-tests.txt", "browser": f"{BROWSER}/"}
+    stages = [stage("every"), *(replace(stage(name), tests=(test,)) for name, test in uses.items())]
+
+    def commit(files: dict[str, str]) -> tuple[dict[str, str], list[Stage]]:
+        project.commit(files)
+        simulated = list(simulations(Commit.head(project.home)))
+        return {it.stage.name: it.inputs for it in project.records(*stages, *simulated)}, simulated
+
+    before, seeds_before = commit(SOURCES)
+    after, seeds_after = commit({changed: SOURCES.get(changed, "") + "\n"})
+    assert [it for it in before if before[it] != after[it]] == ["every", *repeated.split()]
+    assert (seeds_before != seeds_after) == (changed in ("code", f"{SIMULATION}/Checker.java"))
+
+
+def test_a_saved_record_resumes_in_a_clone_until_the_inputs_change(project: Project, capsys: pytest.CaptureFixture[str]) -> None:
+    stages = stage("a"), stage("b", "grep c ../started"), stage("c", f"[ ! -e {SAVED_RECORD} ]")
+    project.check(*stages[:2])
+    saved = project.save(*stages)
+    assert len(saved.splitlines()) == 2 and str(project.home.parent) not in saved
+    clone = project.clone()
+    assert clone.check(*stages) == ["passed", "flaky", "passed"]
+    assert clone.started() == ["c", "b"]
+    print_states(clone.records(*stages), every=True)
+    assert "exit code 1. Its log is not on this machine." in capsys.readouterr().out
+    print_states(project.records(*stages), every=True)
+    assert Path(capsys.readouterr().out.partition(" See ")[2].partition(".\n")[0]).is_file()
+    clone.commit({"code": "2"})
+    assert [it.state() for it in clone.records(*stages)] == ["pending"] * 3
+    assert clone.save(*stages) == ""
+
+
+def test_the_attempts_of_two_machines_each_count_once(project: Project) -> None:
+    unsteady = stage("a", "[ -e ../repaired ]")
+    project.check(unsteady)
+    project.save(unsteady)
+    clone = project.clone()
+    project.check(unsteady)
+    clone.check(unsteady)
+    (clone.root / "repaired").touch()
+    clone.check(unsteady)
+    project.commit({SAVED_RECORD: clone.save(unsteady) + project.save(unsteady)})
+    assert len(project.save(unsteady).splitlines()) == 1
+    [record] = project.records(unsteady)
+    assert ([it.outcome for it in record.attempts()], record.state()) == (["failed", "failed", "failed", "passed"], "flaky")
+
+
+def test_a_later_skip_keeps_a_pass_and_a_wrong_clock_keeps_the_order(project: Project) -> None:
+    project.check(stage("a"))
+    [record] = project.records(stage("a"))
+    [passed] = record.attempts()
+    record.add(replace(passed, started=passed.started * 2, outcome="skipped"))
+    assert record.state() == "passed"
+    record.add(replace(passed, started=record.next_start(), outcome="failed"))
+    assert record.state() == "failed"
+    assert project.check(stage("a")) == ["flaky"]
+
+
+def test_two_checks_can_share_their_results(project: Project, tmp_path: Path) -> None:
+    other = replace(project, root=tmp_path / "other")
+    for folder in (tmp_path / "shared", other.root):
+        folder.mkdir()
+    for it in (project, other):
+        (it.root / "results").symlink_to(tmp_path / "shared")
+    project.check(stage("a"))
+    assert other.check(stage("a"), stage("b")) == project.check(stage("a"), stage("b")) == ["passed", "passed"]
+    assert (project.started(), other.started()) == (["a"], ["b"])
+
+
+@pytest.mark.parametrize("line", ["<<<<<<< HEAD", "1", '["a","1",[[1,"passed"]]]', '["a","1",[[1,"fine","","c",0]]]', '["a","1",[["'])
+def test_a_damaged_record_is_refused(project: Project, line: str) -> None:
+    project.commit({SAVED_RECORD: f'["a","1",[[1,"passed","","c",0]]]\n{line}\n'})
+    with pytest.raises(CheckError, match=r"Line 2 of .*record\.jsonl is damaged"):
+        project.records(stage("a"))
+
+
+def test_a_freshly_saved_record_does_not_block_the_next_command(project: Project) -> None:
+    scripts = {f"e2e/release/{it.name}": it.read_text() for it in Path(__file__).parent.glob("*.py")}
+    plan = "\n\ndef plan(commit):\n    return [Stage('a', 'true', reports=())]\n"
+    project.commit(scripts | {"e2e/release/stages.py": scripts["e2e/release/stages.py"] + plan})
+
+    def run(*arguments: str) -> int:
+        command = [sys.executable, "-B", "e2e/release/release_check.py", *arguments]
+        environment = os.environ | {"SIGNALBOX_RELEASE_CHECK": str(project.root)}
+        return subprocess.run(command, cwd=project.home, env=environment, timeout=60).returncode
+
+    assert (run("--list"), run(), run("--save", "a"), run("--save")) == (3, 0, 2, 0)
+    shutil.rmtree(project.root)
+    assert run("--list") == 0
+    (project.home / "e2e/release/other.py").touch()
+    assert run("--list") == 1
 
 
 def test_a_stage_sees_only_its_inputs(project: Project, monkeypatch: pytest.MonkeyPatch) -> None:
