@@ -77,23 +77,25 @@ def journey_of(test: str) -> str:
     return re.split("[#$]", test)[0]
 
 
-def parse_excuses(text: str, journeys: Collection[str]) -> set[str]:
-    excused = set()
+def parse_excuses(text: str, journeys: Collection[str]) -> dict[str, bool]:
+    """Maps each excused test to whether it must fail. A question mark after its name says that it fails only sometimes."""
+    excused = {}
     for line in text.splitlines():
         if not line.strip() or line.startswith("#"):
             continue
-        if not (match := re.fullmatch(r"([\w$]+#\w+(?:\[\d+\])*): \S.*", line)):
+        if not (match := re.fullmatch(r"([\w$]+#\w+(?:\[\d+\])*)(\?)?: \S.*", line)):
             raise CheckError(f'A line of {EXCUSES.name} must have the form "Class#method: reason", but one is {line!r}.')
         if journey_of(match[1]) not in journeys:
             raise CheckError(f"{match[1]} belongs to no selected journey. Delete its line from {EXCUSES.name}.")
-        excused.add(match[1])
+        excused[match[1]] = not match[2]
     return excused
 
 
-def find_failures(cases: list[Case], excused: set[str], journeys: Collection[str]) -> list[str]:
+def find_failures(cases: list[Case], excused: Mapping[str, bool], journeys: Collection[str]) -> list[str]:
     """An excused test still runs, because an excuse that is no longer needed would hide the next break."""
-    broken = {it.name for it in cases if it.outcome == "failed"} - excused
-    stale = {it for it in excused if journey_of(it) in journeys} - {it.name for it in cases if it.outcome != "passed"}
+    broken = {it.name for it in cases if it.outcome == "failed"} - excused.keys()
+    needed = {it.name for it in cases if it.outcome != "passed" or not excused.get(it.name)}
+    stale = {it for it in excused if journey_of(it) in journeys} - needed
     return [
         *(f"{it} failed. Restore the behaviour, or name the hole or wrong result in {EXCUSES.name}." for it in sorted(broken)),
         *(f"{it} is excused, but did not fail. Delete its line from {EXCUSES.name}." for it in sorted(stale)),

@@ -34,8 +34,16 @@ def test_an_excuse_covers_exactly_one_failure() -> None:
 
 @pytest.mark.parametrize("test", ["A#pays", "A#other"])
 def test_an_excuse_is_stale_if_its_test_passes_or_does_not_exist(test: str) -> None:
-    [failure] = find_failures([Case(test, "passed")], {"A#pays"}, ["A"])
+    [failure] = find_failures([Case(test, "passed")], {"A#pays": True}, ["A"])
     assert failure.startswith("A#pays is excused, but did not fail.")
+
+
+def test_a_test_that_fails_only_sometimes_may_pass_but_must_exist() -> None:
+    excused = parse_excuses("A#pays?: It sometimes paid twice.", ["A"])
+    assert find_failures([Case("A#pays", "passed")], excused, ["A"]) == []
+    assert find_failures([Case("A#pays", "failed")], excused, ["A"]) == []
+    [failure] = find_failures([Case("A#other", "passed")], excused, ["A"])
+    assert failure.startswith("A#pays is excused")
 
 
 @pytest.mark.parametrize("line", ["A#pays", "A#pays: ", "A: All of it.", "A#*: All of it.", "Unknown#pays: It paid twice."])
