@@ -149,6 +149,11 @@ public final class ListenEventApplier {
     return !work.closed() && work.queue().isEmpty();
   }
 
+  /** Returns whether the task has processed its last event. */
+  static boolean isFinished(TaskState.Consuming work) {
+    return work.closed() && work.queue().isEmpty();
+  }
+
   static String describe(TaskState.Consuming work) {
     EventConsumption to = work.listening().to();
     return switch (to.mode()) {

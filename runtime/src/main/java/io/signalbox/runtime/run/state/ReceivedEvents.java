@@ -82,6 +82,17 @@ public record ReceivedEvents(Optional<Instant> since, List<Receipt> receipts) {
         .map(it -> of(state).since.orElse(it.at()));
   }
 
+  /** Of the listen tasks that only need to complete, returns the one with the oldest last event. */
+  public static Optional<TaskExecution> findFirstFinished(RunState state) {
+    return of(state).receipts.reversed().stream()
+        .map(Receipt::listener)
+        .filter(id -> listener(state, id).filter(ListenEventApplier::isFinished).isPresent())
+        .distinct()
+        .map(state::get)
+        .filter(it -> it.children().isEmpty())
+        .reduce((_, earlier) -> earlier);
+  }
+
   /** Returns the value of {@link #KEPT_FIELD} for a listen task. */
   public ObjectNode takenBy(long listener) {
     ObjectNode times = Json.object();

@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ListenTest {
   private static SimulatedEvents listening(String listen, String input) {
@@ -255,6 +257,32 @@ class ListenTest {
     assertThat(it.play().status()).isEqualTo(RunStatus.SUSPENDED);
     it.play().give(new RunInput.Control(Verb.RESUME, "ada", Optional.empty(), Optional.empty()));
     assertThat(it.output()).isEqualTo(RunSimulator.json("[1]"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void theEarlierEventWinsAlsoIfBothCameWhileTheRunWasSuspended(int first) {
+    RunSimulator play =
+        RunSimulator.of(
+                """
+                - race:
+                    fork:
+                      compete: true
+                      branches:
+                        - left: { listen: { to: { one: { with: { type: a } } } } }
+                        - right: { listen: { to: { one: { with: { type: a } } } } }
+                """)
+            .start("{}");
+    var listens = play.facts(RunEvent.ListenStarted.class);
+    play.give(new RunInput.Control(Verb.SUSPEND, "ada", Optional.empty(), Optional.empty()));
+    play.give(
+        new RunInput.Delivered(
+            listens.get(first).subscription(), SimulatedEvents.event("1", "a", "1")));
+    play.give(
+        new RunInput.Delivered(
+            listens.get(1 - first).subscription(), SimulatedEvents.event("2", "a", "2")));
+    play.give(new RunInput.Control(Verb.RESUME, "ada", Optional.empty(), Optional.empty()));
+    assertThat(play.output()).isEqualTo(RunSimulator.json("[1]"));
   }
 
   @Test

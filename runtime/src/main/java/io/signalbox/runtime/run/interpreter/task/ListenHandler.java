@@ -274,7 +274,20 @@ public record ListenHandler(
           new RunEvent.IterationStarted(execution.id(), execution.task(), work.done().size()));
       context.schedule(execution.id());
     } else if (work.closed()) {
-      completer.complete(execution, ListenEventApplier.output(work), true, Optional.empty());
+      completeInOrder(execution);
+    }
+  }
+
+  /**
+   * Several tasks can have their last event after a suspension or a full batch. They complete in
+   * the order of those events, which decides between competing branches.
+   */
+  private void completeInOrder(TaskExecution execution) {
+    TaskExecution first = ReceivedEvents.findFirstFinished(context.state()).orElse(execution);
+    JsonNode output = ListenEventApplier.output((TaskState.Consuming) first.work());
+    completer.complete(first, output, true, Optional.empty());
+    if (first.id() != execution.id()) {
+      context.schedule(execution.id());
     }
   }
 
