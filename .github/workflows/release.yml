@@ -23,6 +23,8 @@ jobs:
           ref: ${{ github.ref }}
           persist-credentials: false
       - name: Require the version of the POM and a complete record of this commit
+        env:
+          REGISTRY: ${{ vars.RELEASE_REGISTRY }}
         run: |
           version=${GITHUB_REF_NAME#v}
           test "$(./signalbox version | cut -d ' ' -f 2)" = "$version"
@@ -30,6 +32,7 @@ jobs:
           git tag --list --format='%(contents:body)' "$GITHUB_REF_NAME" >"out/signalbox-$version-checks.json"
           jq --exit-status --slurp --arg commit "$(git rev-parse HEAD)" \
             '.[0] | .commit == $commit and (.stages | length > 0 and all(.state == "passed" or .state == "flaky"))' out/*.json
+          [ -z "$REGISTRY" ] || sed -i "s|^  repository: signalbox\$|  repository: $REGISTRY/signalbox|" deploy/helm/signalbox/values.yaml
           helm package deploy/helm/signalbox --destination out
           mv "out/signalbox-$version.tgz" "out/signalbox-chart-$version.tgz"
       - uses: actions/upload-artifact@v6
