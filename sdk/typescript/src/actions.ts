@@ -155,7 +155,7 @@ function adviceFor(job: Job, { 'io.signalbox/pending': pending }: Answer): strin
   if (pending?.kind !== 'outcome') return undefined
   return [
     `may have taken effect, so it waits for a person: signalbox runs why ${job.run}`,
-    'If it did, run the command below, and add --result JSON if its result is needed. If it did not, replace succeeded with retry.',
+    'If it did, run the command below, and add --result JSON if its result is needed, because that cannot be added later. If it did not, replace succeeded with retry.',
     `signalbox runs resolve ${job.run} succeeded --call ${pending.id} --reason "I checked it."`,
   ].join('\n')
 }

@@ -32,6 +32,7 @@ class Codec:
     def __init__(self, annotation: Any) -> None:
         #: Whether the type's values are JSON already.
         self.is_plain = annotation in (str, int, float, bool, dict, list, NoneType)
+        self.is_none = annotation is NoneType
         config = ConfigDict(ser_json_bytes="base64", val_json_bytes="base64", ser_json_inf_nan="constants")
         try:
             self.adapter: TypeAdapter[Any] = TypeAdapter(annotation, config=config)

@@ -251,10 +251,12 @@ class _Execution:
             return advice
         if pending.get("kind") == "outcome":
             run = shlex.quote(self.job.run)
+            resolve, options = f"signalbox runs resolve {run}", f'--call {pending["id"]} --reason "I checked it."'
+            hint, result = ("", "") if self.action.types.result.is_none else (", put its result in place of JSON", " --result JSON")
             return (
                 f"{self.action.name} may have taken effect, so it waits for a person: signalbox runs why {run}\n"
-                "If it did, run the command below, and add --result JSON if its result is needed. If it did not, replace succeeded with retry.\n"
-                f'signalbox runs resolve {run} succeeded --call {pending["id"]} --reason "I checked it."'
+                f"If it did{hint}: {resolve} succeeded{result} {options}\n"
+                f"If it did not: {resolve} retry {options}"
             )
         return None
 
@@ -338,6 +340,9 @@ class _Execution:
         except ValueError as error:
             if codec.is_plain and data != {}:  # The annotation is wrong, unless a person has resolved the call without a result.
                 return data
+            if codec.is_none:
+                return None
+            _LOG.warning("The recorded result of %s does not fit its return type. Catch signalbox.ResultUnavailable to go on.", name)
             raise tool_error(ResultUnavailable, f"{name} has taken effect, but its result is not available.", str(error)) from error
 
 

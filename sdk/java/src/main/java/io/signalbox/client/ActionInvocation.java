@@ -83,7 +83,7 @@ final class ActionInvocation {
   }
 
   private String resolution(String call) {
-    return "\nIt may have taken effect. If it did, run the command below, and add --result JSON if its result is needed. If it did not, replace succeeded with retry."
+    return "\nIt may have taken effect. If it did, run the command below, and add --result JSON if its result is needed, because that cannot be added later. If it did not, replace succeeded with retry."
         + "\nsignalbox runs resolve %s succeeded --call %s --reason \"I checked it.\""
             .formatted(job.run().id(), call);
   }

@@ -100,7 +100,7 @@ final class DiagnosisMessages {
     return remedy(Kind.UNKNOWN_OUTCOME)
         + " If it did, run `signalbox runs resolve %s succeeded --call %s --reason \"I checked it.\"`,"
             .formatted(run, call)
-        + " and add `--result JSON` if its result is needed."
+        + " and add `--result JSON` if its result is needed, because that cannot be added later."
         + " If it did not, replace `succeeded` with `failed`"
         + (canResend ? ", or with `retry` to make the call again." : ".");
   }
@@ -140,7 +140,7 @@ final class DiagnosisMessages {
       case EGRESS -> "If the address is intended, allow it for outbound calls, then retry.";
       case GUARDRAIL ->
           "Review the guardrail's findings, then change the content or the guardrail.";
-      case SUSPENDED -> "Resume the run when it may continue.";
+      case SUSPENDED -> "When the run may continue, resume it with `POST /v1/runs/{id}/resume`.";
       case APPROVAL -> "One of the approvers has to decide.";
       case EVENT, TIMER -> "No action is needed. The run continues automatically.";
       case FALLBACK -> "Check the route's preferred model. Its fallback may cost more.";
