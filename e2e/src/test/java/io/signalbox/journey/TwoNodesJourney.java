@@ -236,9 +236,7 @@ class TwoNodesJourney {
       Eventually.get(
           "every run is paused or waits for its paused child",
           TwoNodesJourney::openLoops,
-          it ->
-              !it.isEmpty()
-                  && it.stream().allMatch(run -> run.path("status").asText().equals("suspended")));
+          it -> !it.isEmpty() && it.stream().allMatch(run -> run.endsWith(" is suspended")));
       int stopped = ticks.get();
       NODES.getFirst().send("DELETE", "/v1/freezes/" + id, "").expect(204);
       Eventually.get("they go on", ticks::get, it -> it > stopped + 100);
@@ -246,11 +244,13 @@ class TwoNodesJourney {
     }
   }
 
-  private static List<JsonNode> openLoops() throws Exception {
+  private static List<String> openLoops() throws Exception {
     JsonNode runs = NODES.getFirst().get("/v1/runs?limit=100").expect(200).json().path("items");
     List<String> loops = List.of("child", "plain", "asks");
     return runs.valueStream()
         .filter(it -> loops.contains(it.at("/workflow/name").asText()) && !it.hasNonNull("endedAt"))
+        .map(it -> it.at("/workflow/name").asText() + " is " + it.path("status").asText())
+        .distinct()
         .toList();
   }
 
