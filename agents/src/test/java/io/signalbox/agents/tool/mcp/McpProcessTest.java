@@ -241,6 +241,8 @@ class McpProcessTest {
         new ProcessBuilder(
                 ProcessHandle.current().info().command().orElseThrow(),
                 "-Xmx128m",
+                // Logback warns on standard output if several modules bring their configuration.
+                "-Dlogback.statusListenerClass=ch.qos.logback.core.status.NopStatusListener",
                 "-cp",
                 System.getProperty("java.class.path"),
                 Doomed.class.getName(),
