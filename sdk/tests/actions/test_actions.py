@@ -206,16 +206,17 @@ def test_only_a_function_with_a_result_needs_one_in_its_resolution(
     def resolve(**result: str) -> str:
         wait = question(admin, name, "outcome")
         advice = until(lambda: next((it for it in caplog.messages if f"--call {wait['id']} " in it), None))
-        admin.resolve_call(name + ".job", {"task": wait["task"], "outcome": "succeeded", "reason": "Done.", **result})
+        resolution: Any = {"task": wait["task"], "outcome": "succeeded", "reason": "Done.", **result}
+        admin.resolve_call(name + ".job", resolution)
         return advice
 
     with job(name):
         call = pool.submit(signalbox.bind(mail))
         assert "--result" not in resolve()
         assert call.result(TIMEOUT) is None
-        call = pool.submit(signalbox.bind(ship))
+        shipment = pool.submit(signalbox.bind(ship))
         assert "succeeded --result JSON" in resolve(result="label")
-        assert call.result(TIMEOUT) == "label"
+        assert shipment.result(TIMEOUT) == "label"
 
 
 def test_an_idempotent_function_runs_again_but_the_action_inside_it_does_not(name: str) -> None:
