@@ -155,8 +155,9 @@ function adviceFor(job: Job, { 'io.signalbox/pending': pending }: Answer): strin
   if (pending?.kind !== 'outcome') return undefined
   return [
     `may have taken effect, so it waits for a person: signalbox runs why ${job.run}`,
-    'If it did, run the command below, and add --result JSON if its result is needed, because that cannot be added later. If it did not, replace succeeded with retry.',
-    `signalbox runs resolve ${job.run} succeeded --call ${pending.id} --reason "I checked it."`,
+    `If it did, put its result in place of JSON: signalbox runs resolve ${job.run} succeeded --result JSON --call ${pending.id} --reason "I checked it."`,
+    'The result cannot be added later, so omit it only if the function returns nothing.',
+    `If it did not: signalbox runs resolve ${job.run} retry --call ${pending.id} --reason "I checked it."`,
   ].join('\n')
 }
 

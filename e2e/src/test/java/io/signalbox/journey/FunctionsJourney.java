@@ -244,9 +244,10 @@ class FunctionsJourney {
     call.report("unknown: timeout");
     String key = call.await("pending").path("id").asText();
     var cli = CliSession.of(admin, data);
-    String command = "runs resolve %s succeeded --call %s --reason".formatted(run, key);
+    String command =
+        "runs resolve %s succeeded --result JSON --call %s --reason".formatted(run, key);
     assertThat(cli.run("runs", "why", run).expect(0)).contains("`signalbox " + command);
-    assertThat(cli.run((Object[]) (command + " seen --result 7").split(" ")).expect(0))
+    assertThat(cli.run((Object[]) (command.replace("JSON", "7") + " seen").split(" ")).expect(0))
         .contains("recorded that call " + key + " succeeded with the result 7.");
     assertThat(call.await("result").asInt()).isEqualTo(7);
   }

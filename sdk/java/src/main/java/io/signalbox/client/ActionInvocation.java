@@ -83,9 +83,12 @@ final class ActionInvocation {
   }
 
   private String resolution(String call) {
-    return "\nIt may have taken effect. If it did, run the command below, and add --result JSON if its result is needed, because that cannot be added later. If it did not, replace succeeded with retry."
-        + "\nsignalbox runs resolve %s succeeded --call %s --reason \"I checked it.\""
-            .formatted(job.run().id(), call);
+    String command = "signalbox runs resolve %s %s --call %s --reason \"I checked it.\"";
+    return "\nIt may have taken effect. If it did, put its result in place of JSON: "
+        + command.formatted(job.run().id(), "succeeded --result JSON", call)
+        + "\nThe result cannot be added later, so omit it only if the function returns nothing."
+        + "\nIf it did not: "
+        + command.formatted(job.run().id(), "retry", call);
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // A renewal handles its own failure.

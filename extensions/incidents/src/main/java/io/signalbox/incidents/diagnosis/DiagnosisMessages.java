@@ -94,9 +94,20 @@ final class DiagnosisMessages {
   /**
    * Returns the command that resolves a call. It names the call, so it cannot resolve a later one.
    *
+   * @param isAction whether the call is a function of the agent, which replays its result
    * @param canResend false if the call's task has ended
    */
-  static String resolution(String run, String call, boolean canResend) {
+  static String resolution(String run, String call, boolean isAction, boolean canResend) {
+    if (isAction) {
+      String command = "`signalbox runs resolve %s %s --call %s --reason \"I checked it.\"`";
+      return remedy(Kind.UNKNOWN_OUTCOME)
+          + " If it did, put its result in place of JSON: "
+          + command.formatted(run, "succeeded --result JSON", call)
+          + ". The result cannot be added later, so omit it only if the function returns nothing."
+          + " If it did not, run "
+          + command.formatted(run, canResend ? "retry" : "failed", call)
+          + (canResend ? ", or replace `retry` with `failed` to give the call up." : ".");
+    }
     return remedy(Kind.UNKNOWN_OUTCOME)
         + " If it did, run `signalbox runs resolve %s succeeded --call %s --reason \"I checked it.\"`,"
             .formatted(run, call)

@@ -265,8 +265,10 @@ public final class RunDiagnoser {
       var unknown = it.last(RunEvent.CallUnknown.class).orElseThrow();
       String reason =
           "it is unknown whether " + it.name() + " took effect: " + unknown.event().why();
+      boolean isAction = it.last(RunEvent.CallLeased.class).isPresent();
+      String remedy = DiagnosisMessages.resolution(run, unknown.event().key(), isAction, canResend);
       return stuck(it.task, unknown, ErrorClassifier.classifyUnknownOutcome(it), reason)
-          .withRemedy(DiagnosisMessages.resolution(run, unknown.event().key(), canResend));
+          .withRemedy(remedy);
     }
 
     private static Optional<Wait> findOverdue(TaskRecord it, Instant now) {

@@ -12,6 +12,7 @@ import io.signalbox.incidents.diagnosis.RunDiagnosis.State;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
@@ -237,8 +238,16 @@ class DiagnosisTest {
     assertThat(of(play).next()).contains(resolveCommand(play), "`retry`");
   }
 
-  @Test
-  void anActionThatIsNotCollectedNeedsItsAgent() {
+  private static RunSimulator startJob() {
+    return RunSimulator.whole(
+            """
+            document: { dsl: '1.0.3', namespace: signalbox, name: job, version: '1.0.0' }
+            do: [{ job: { call: job, with: { idle: PT48H } } }]
+            """)
+        .start("{}");
+  }
+
+  private static RunSimulator requestAction(RunSimulator job, String process, String description) {
     var action =
         new JobRequest.Tool(
                 "pay",
@@ -248,23 +257,38 @@ class DiagnosisTest {
                 Optional.of("step"),
                 Optional.empty(),
                 Optional.empty())
-            .withAction(
-                Json.object().set("approval", RunSimulator.json("{\"approvers\":[\"user:bob\"]}")));
+            .withAction(RunSimulator.json(description));
+    return job.give(
+        new RunInput.JobRequested(
+            action,
+            "user:ada",
+            Optional.of(JobRequest.PROCESS + process),
+            "ticket-" + process,
+            Optional.empty(),
+            false));
+  }
+
+  private static RunSimulator beginAction(RunSimulator job, String process, String description) {
+    var sent = requestAction(job, process, description).lastSent();
+    Outcome handOver = ClientTool.handOver(Json.object());
+    return job.give(
+        new RunInput.Performed(
+            sent.key(), sent.attempt(), handOver, Optional.empty(), Optional.empty()));
+  }
+
+  @Test
+  void theCommandForAnInterruptedActionAsksForItsResult() {
+    RunSimulator job = beginAction(startJob(), "a", "{}").pass(Duration.ofMinutes(1));
+    String options = " --call " + job.lastSent().key() + " --reason \"I checked it.\"`";
+    String resolve = "`signalbox runs resolve " + RunSimulator.RUN.id();
+    assertThat(of(job).next())
+        .contains(resolve + " succeeded --result JSON" + options, resolve + " retry" + options);
+  }
+
+  @Test
+  void anActionThatIsNotCollectedNeedsItsAgent() {
     RunSimulator job =
-        RunSimulator.whole(
-                """
-                document: { dsl: '1.0.3', namespace: signalbox, name: job, version: '1.0.0' }
-                do: [{ job: { call: job, with: { idle: PT48H } } }]
-                """)
-            .start("{}")
-            .give(
-                new RunInput.JobRequested(
-                    action,
-                    "user:ada",
-                    Optional.of(JobRequest.PROCESS + "a"),
-                    "ticket",
-                    Optional.empty(),
-                    false));
+        requestAction(startJob(), "a", "{\"approval\":{\"approvers\":[\"user:bob\"]}}");
     assertThat(of(job).next()).isEqualTo("One of the approvers has to decide.");
     job.decide(job.view().waitingFor().getFirst().id().orElseThrow(), "approve", "user:bob");
     assertThat(of(job).state()).isEqualTo(State.WAITING);
