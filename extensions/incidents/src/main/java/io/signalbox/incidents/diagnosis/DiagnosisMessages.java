@@ -14,6 +14,10 @@ final class DiagnosisMessages {
   static final String START_AGENT =
       "The agent executes this call itself, so it must be running. If it has exited, start it again with the same job name. Cancel the run if the work is no longer wanted.";
 
+  /** The remedy for an action that is interrupted again and again. */
+  static final String CHECK_AGENT =
+      "The agent is executing this call again. Read the agent's log to see why it crashes or fails in this function.";
+
   private static final int MAX_LENGTH = 500;
 
   static String describe(WorkflowError error) {

@@ -256,7 +256,8 @@ public final class RunDiagnoser {
                             child,
                             Kind.CHILD_RUN,
                             "it waits for run " + child.event().run()))
-                .or(() -> findOverdue(it, now));
+                .or(() -> findOverdue(it, now))
+                .or(() -> findRestartLoop(it, call));
         case REQUESTED, SUCCEEDED, FAILED, DENIED, REJECTED, EXPIRED, WITHDRAWN -> Optional.empty();
       };
     }
@@ -269,6 +270,17 @@ public final class RunDiagnoser {
       String remedy = DiagnosisMessages.resolution(run, unknown.event().key(), isAction, canResend);
       return stuck(it.task, unknown, ErrorClassifier.classifyUnknownOutcome(it), reason)
           .withRemedy(remedy);
+    }
+
+    /** Reports a running action that was interrupted twice. Once is an ordinary recovery. */
+    private static Optional<Wait> findRestartLoop(TaskRecord it, Call call) {
+      var leases = call.all(RunEvent.CallLeased.class);
+      long starts = leases.filter(lease -> lease.event().arguments().isPresent()).count();
+      String reason = "%s has begun %d times without a result: ".formatted(it.name(), starts);
+      return call.last(RunEvent.CallUnknown.class)
+          .filter(_ -> starts > 2)
+          .map(last -> waiting(it.task, last, Kind.UNKNOWN_OUTCOME, reason + last.event().why()))
+          .map(wait -> wait.withRemedy(DiagnosisMessages.CHECK_AGENT));
     }
 
     private static Optional<Wait> findOverdue(TaskRecord it, Instant now) {

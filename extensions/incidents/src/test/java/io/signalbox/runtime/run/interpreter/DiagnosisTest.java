@@ -286,6 +286,20 @@ class DiagnosisTest {
   }
 
   @Test
+  void aJobWhoseAgentKeepsCrashingInAnActionIsNotWell() {
+    String idempotent = "{\"idempotent\":true}";
+    RunSimulator job = startJob();
+    for (String process : List.of("a", "b")) {
+      assertThat(of(beginAction(job, process, idempotent)).state()).isEqualTo(State.WELL);
+      job.pass(Duration.ofMinutes(1)).pass(Duration.ofMinutes(1));
+    }
+    RunDiagnosis found = of(beginAction(job, "c", idempotent));
+    assertThat(found.state()).isEqualTo(State.WAITING);
+    assertThat(found.causes().getFirst().why()).contains("pay has begun 3 times");
+    assertThat(found.next()).contains("agent's log");
+  }
+
+  @Test
   void anActionThatIsNotCollectedNeedsItsAgent() {
     RunSimulator job =
         requestAction(startJob(), "a", "{\"approval\":{\"approvers\":[\"user:bob\"]}}");
