@@ -42,11 +42,14 @@ class TwoNodesJourney {
     MAIL.setUser("gate@example.com", "gate", "post-office");
     MAIL.start();
     Path data = TestDataFolders.make("pair");
+    // A run whose agent's model call is held by a freeze gets no input, so it is shown as suspended
+    // only after its next recheck. The default interval is as long as a test waits.
     Path settings =
         Files.writeString(
             data.resolve("settings.conf"),
             """
             signalbox.runtime.notifications { poll-interval = 100 ms, min-backoff = 100 ms }
+            signalbox.runtime.runs.recheck-interval = 10 s
             signalbox.agents.tools.secrets.values.mail-password = "post-office"
             """);
     int port = Ports.forThreeNodes();
@@ -219,7 +222,7 @@ class TwoNodesJourney {
       for (int i = 0; i < 4; i++) {
         // from either node; where a run lives, sharding decides
         for (String workflow : List.of("parent", "plain", "asks")) {
-          NODES.get(i % 2).start(workflow, "");
+          NODES.get(i % 2).startInCluster(workflow, "");
         }
       }
       Eventually.get("all of them tick", ticks::get, it -> it > 200);
