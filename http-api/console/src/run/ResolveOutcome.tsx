@@ -1,6 +1,6 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import { Input, Label, TextField } from 'react-aria-components'
+import { Input, Label, Text, TextField } from 'react-aria-components'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
@@ -36,7 +36,7 @@ export function ResolveOutcome({ run, hold }: { run: Run; hold: Schemas['Waiting
         <h2>Did “{isJob(run) ? hold.what : stepHeading(hold.task)}” take effect?</h2>
         <p>Check the target system first{hold.id && <>. The idempotency key of the call is <code>{hold.id}</code></>}.</p>
         <TextField value={reason} onChange={setReason}><Label>Reason {asked && reason.trim() === '' && <span>describe how you verified the outcome</span>}</Label><Input /></TextField>
-        {isJob(run) && <TextField value={result} onChange={setResult}><Label>Result for the agent, as text or JSON, if the call succeeded</Label><Input /></TextField>}
+        {isJob(run) && <TextField value={result} onChange={setResult}><Label>Result for the agent, as text or JSON, if the call succeeded</Label><Input /><Text slot="description" className="quiet">It cannot be added later. Leave it empty only if the call returns nothing.</Text></TextField>}
         <div className={css.acts}>
           <Button onPress={() => say('succeeded')}>Mark as succeeded</Button>
           <Button onPress={() => say('failed')}>Mark as failed</Button>
