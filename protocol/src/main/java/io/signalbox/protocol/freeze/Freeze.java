@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * A kill switch. The covered resources start nothing new on any node until the freeze is lifted,
- * and then continue where they stopped. A freeze causes no failures.
+ * and then continue where they stopped.
  *
  * @param what the kind of target: {@code agent}, {@code tool}, {@code namespace}, {@code team},
  *     {@code user} or {@code everything}
