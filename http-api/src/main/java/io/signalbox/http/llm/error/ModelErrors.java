@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -32,6 +33,10 @@ public final class ModelErrors {
   private static final Pattern CONTEXT_TOO_LONG =
       Pattern.compile("(?i)context.(length|window)|(prompt|input) is too long");
   private static final String CONTEXT_CODE = "context_length_exceeded";
+
+  /** The SDKs of Anthropic and OpenAI repeat a request after status 409, but these never pass. */
+  private static final Set<String> FINAL_CONFLICTS =
+      Set.of(ErrorCode.JOB_ENDED.id(), ErrorCode.JOB_IN_USE.id());
 
   private ModelErrors() {}
 
@@ -81,8 +86,12 @@ public final class ModelErrors {
         convert(api.get(), it, advice.needsStatus400(userAgent) ? 400 : it.status());
     byte[] body = ResponseRenderer.toJsonBytes(error.body());
     HttpResponse json = HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, body);
+    Map<String, String> headers = advice.addTo(it.headers(), userAgent);
+    if (FINAL_CONFLICTS.contains(it.body().orElseGet(Json::object).path("code").asText())) {
+      headers.put("x-should-retry", "false");
+    }
     return new ApiResponse.RawResponse(json.withStatus(status(error.status())))
-        .withHeaders(advice.addTo(it.headers(), userAgent));
+        .withHeaders(headers);
   }
 
   private static StatusCode status(int code) {

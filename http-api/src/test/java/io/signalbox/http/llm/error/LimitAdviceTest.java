@@ -56,6 +56,17 @@ class LimitAdviceTest {
         .isEqualTo(shouldRetry);
   }
 
+  @ParameterizedTest
+  @CsvSource({"job_ended, false", "job_in_use, false", "approval_pending, ''"})
+  void aClientRepeatsOnlyAConflictThatCanPass(String code, String shouldRetry) {
+    var conflict = new ApiResponse.JsonResponse(409, Json.object().put("code", code));
+    var adapted = ModelErrors.adapt(HttpRequest.POST("/jobs/a/v1/chat/completions"), conflict);
+    HttpResponse response = ((ApiResponse.RawResponse) adapted).response();
+    assertThat(response.status().intValue()).isEqualTo(409);
+    assertThat(response.getHeader("x-should-retry").map(HttpHeader::value).orElse(""))
+        .isEqualTo(shouldRetry);
+  }
+
   @Test
   void googlesClientsFindTheDelayInTheBody() {
     HttpResponse response =
