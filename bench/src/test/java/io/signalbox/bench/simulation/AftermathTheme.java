@@ -6,6 +6,7 @@ import io.signalbox.bench.promise.Evidence.Reply;
 import io.signalbox.bench.promise.Evidence.Status;
 import io.signalbox.bench.promise.History;
 import io.signalbox.bench.promise.HistorySetup;
+import io.signalbox.bench.promise.HistorySetup.DailyLimit;
 import io.signalbox.bench.promise.Order;
 import io.signalbox.bench.promise.OutsideWorld;
 import io.signalbox.bench.promise.ProgressRule;
@@ -15,6 +16,7 @@ import io.signalbox.runtime.action.ActionTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -56,13 +58,58 @@ final class AftermathTheme implements Theme {
               new Step.Pause(100),
               random.nextBoolean() ? new Step.Cancel(left) : new Step.Stop(left.caller())));
       steps.add(first, new Step.FailTool(Step.FailTool.Failure.SLOW));
+    } else if (random.nextBoolean()) {
+      return withAftermath(refusedPayment(base, order, random), order);
     }
-    steps.addAll(
-        List.of(
+    return withAftermath(base.withSteps(steps), order);
+  }
+
+  private static History withAftermath(History history, Order order) {
+    Stream<Step> aftermath =
+        Stream.of(
             new EndFaults(),
             new Step.Ask(order, NUMBER, false),
-            new Step.Ask(order, NUMBER + 1, false)));
-    return base.withSteps(steps);
+            new Step.Ask(order, NUMBER + 1, false));
+    return history.withSteps(Stream.concat(history.steps().stream(), aftermath).toList());
+  }
+
+  /**
+   * Returns a history in which the service refuses a payment that would count against the later
+   * order, by its identity or in a daily sum. It has no other payment, because one that succeeds
+   * would be a reason to hold that order.
+   */
+  private static History refusedPayment(History base, Order later, SplittableRandom random) {
+    HistorySetup setup = base.setup();
+    int index = later.payments().getFirst().tool();
+    List<DailyLimit> limits =
+        List.of(DailyLimit.NONE, DailyLimit.SUM_DENIED, DailyLimit.SUM_REVIEWED);
+    DailyLimit limit = limits.get(random.nextInt(limits.size()));
+    List<HistorySetup.Tool> tools = new ArrayList<>(setup.tools());
+    HistorySetup.Tool tool = tools.get(index);
+    tools.set(
+        index,
+        new HistorySetup.Tool(
+            tool.recovery(),
+            tool.review(),
+            tool.ceiling(),
+            false,
+            tool.transport(),
+            OptionalInt.empty(),
+            limit == DailyLimit.NONE || tool.hasIdentity(),
+            limit));
+    // Orders whose numbers differ by two pay the same invoice.
+    int number = later.number() - 2;
+    var payment = new Order.Payment(number + "a", index, HistorySetup.DAILY_SUM);
+    return new History(
+        base.seed(),
+        new HistorySetup(setup.callers(), tools, setup.whenBusy(), setup.modelBudget()),
+        List.of(
+            new Step.Connect(later.caller()),
+            new Step.FailTool(Step.FailTool.Failure.REFUSED),
+            new Step.Ask(new Order(number, later.caller(), List.of(payment)), 1, false),
+            new Step.Pause(1000),
+            new Step.Decide(0, true, 0),
+            new Step.Pause(1000)));
   }
 
   @Override

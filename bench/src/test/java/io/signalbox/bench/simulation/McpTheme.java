@@ -50,6 +50,7 @@ final class McpTheme implements Theme {
   /** The first two clients have sessions, and the others are stateless and name end users. */
   private static final int CLIENTS = 4;
 
+  private static final int MAX_WRITES = 6;
   private static final int MAX_ATTEMPTS = 12;
   private static final Duration RETRY_DELAY = Duration.ofMillis(1500);
   private static final Pattern RUN = Pattern.compile("mcp-[0-9a-f]{32}\\.\\d+");
@@ -100,7 +101,7 @@ final class McpTheme implements Theme {
     List<Step> steps = new ArrayList<>();
     Target target = Target.values()[random.nextInt(Target.values().length)];
     int first = random.nextInt(CLIENTS);
-    for (int i = random.nextInt(3, 7); i > 0; i--) {
+    for (int i = random.nextInt(3, MAX_WRITES + 1); i > 0; i--) {
       Habit habit =
           Habit.values()[random.nextInt(random.nextBoolean() ? 4 : Habit.values().length)];
       if (target == Target.SHARED) {
@@ -118,7 +119,26 @@ final class McpTheme implements Theme {
               i, random.nextInt(3) == 0 ? first ^ 1 : first, target, random.nextBoolean(), habit));
       steps.add(new Step.Pause(random.nextInt(8000)));
     }
+    if (target == Target.APPROVED || target == Target.WORKFLOW) {
+      steps.addAll(lateFetch(first, target, random));
+    }
     return base.withSteps(steps);
+  }
+
+  /**
+   * After its other writes, a client leaves one that waits for approval, makes a different one, and
+   * then returns for the result. With the grant, the different call gets a notice and no reviewer.
+   */
+  private static List<Step> lateFetch(int client, Target target, SplittableRandom random) {
+    boolean on = random.nextBoolean();
+    return List.of(
+        new Step.Pause(60_000),
+        new Grant(false),
+        new Switch(MAX_WRITES + 1, client, target, on, Habit.WALKS_AWAY),
+        new Step.Pause(100),
+        new Grant(true),
+        new Switch(MAX_WRITES + 2, client, target, !on, Habit.WAITS),
+        new Switch(MAX_WRITES + 3, client, target, on, Habit.WAITS));
   }
 
   @Override
