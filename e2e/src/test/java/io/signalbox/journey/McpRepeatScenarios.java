@@ -164,6 +164,27 @@ final class McpRepeatScenarios {
     assertThat(effects()).isEqualTo(12);
   }
 
+  void overtakeSlowWrite() throws Exception {
+    define("write" + APPROVED);
+    for (String name : List.of(tool, workflow())) {
+      String slow = approvalId(text(McpClient.open(caller), name, "down"));
+      String quick = text(McpClient.open(caller), name, "up");
+      int before = effects();
+      var slowAnswer =
+          new CompletableFuture<Boolean>().completeOnTimeout(true, 1, TimeUnit.MINUTES);
+      mayAnswer = slowAnswer;
+      admin.post("/v1/approvals/" + slow + "/decisions", "{decision: approve}").expect(200);
+      Eventually.get("the call has arrived", this::effects, it -> it > before);
+      mayAnswer = CompletableFuture.completedFuture(true);
+      approve(quick);
+      slowAnswer.complete(true);
+      admin.completed(slow.replaceFirst("-\\d+$", ""));
+
+      assertOutdated(McpClient.open(caller).call(name, "order: up"));
+      assertThat(effects()).isEqualTo(before + 2);
+    }
+  }
+
   void requestBatch() throws Exception {
     define("write" + APPROVED);
     List<String> orders = List.of("a", "b", "c");

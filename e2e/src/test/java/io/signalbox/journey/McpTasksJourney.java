@@ -281,6 +281,7 @@ class McpTasksJourney {
   @Test
   void aResultThatALaterWriteMayHaveUndoneIsNoSuccess() throws Exception {
     new McpRepeatScenarios(admin, outside, "switch").switchOnOffOn();
+    new McpRepeatScenarios(admin, outside, "overlap").overtakeSlowWrite();
   }
 
   @Test

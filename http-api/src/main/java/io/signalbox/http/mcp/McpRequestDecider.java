@@ -229,17 +229,18 @@ public record McpRequestDecider(
     Instant endedAt = run.endedAt().get();
     ArrayNode content =
         result.get("content") instanceof ArrayNode it ? it : result.putArray("content");
+    boolean isOwnSession = McpRunIds.isSameSession(request.run().id(), run.id());
     List<String> later =
         result.path("isError").asBoolean()
             ? List.of()
-            : log().findLaterWrites(request, run.id(), run.startedAt());
+            : log()
+                .findLaterWrites(request, run, (it, time) -> !isOwnSession && outlasted(it, time));
     String note =
         "This is the result of your earlier call, which ended at %s.%s Nothing was sent now. Calling again makes a new call."
             .formatted(
                 endedAt, later.isEmpty() ? "" : " A call with other arguments has followed it.");
     content.addObject().put("type", "text").put("text", note);
     // A session that collects the results of one batch had made all its calls before any ended.
-    boolean isOwnSession = McpRunIds.isSameSession(request.run().id(), run.id());
     if (later.stream().anyMatch(it -> !isOwnSession || ranAfter(it, endedAt))) {
       result.put("isError", true);
       meta.put(McpResults.CODE, ErrorCode.ACTION_UNREPORTED.id());
@@ -251,6 +252,15 @@ public record McpRequestDecider(
               "This call was not sent, because an equal call has already succeeded, with the result below. A later call of this tool may have changed its effect. Call the tool again only if the user wants that effect once more.");
     }
     return copy;
+  }
+
+  /** A run that waits for an approval has yet to write. */
+  private boolean outlasted(String run, Instant time) {
+    return findRun
+        .apply(run)
+        .filter(it -> McpApprovalElicitor.pendingApprovalId(it).isEmpty())
+        .filter(it -> it.endedAt().map(time::isBefore).orElse(true))
+        .isPresent();
   }
 
   private boolean ranAfter(String run, Instant time) {

@@ -2,9 +2,11 @@ package io.signalbox.protocol.action;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.run.RunView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -26,9 +28,14 @@ public interface McpRequestLog {
 
   /**
    * Returns the runs of the newest requests that may have undone an earlier one: the caller's later
-   * writes with the same tool and other arguments, unless they have another identity.
+   * writes with the same tool and other arguments, unless they have another identity. A write that
+   * began first can take effect last, for example if it is sent again after a crash.
+   *
+   * @param earlier a run that has ended
+   * @param outlasted whether the run of a write that began first had not ended at a given time
    */
-  List<String> findLaterWrites(Request request, String earlier, Instant requestedAt);
+  List<String> findLaterWrites(
+      Request request, RunView earlier, BiPredicate<String, Instant> outlasted);
 
   /** Notes that an earlier request has nothing to tell, so that it is not found again. */
   void dismiss(RunId earlier);

@@ -6,16 +6,19 @@ import io.signalbox.protocol.action.McpRequestLog;
 import io.signalbox.protocol.action.McpRequestQueue;
 import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.protocol.run.CallState;
+import io.signalbox.protocol.run.RunView;
 import io.signalbox.runtime.run.action.ActionQuery;
 import io.signalbox.runtime.run.action.ActionRow;
 import io.signalbox.runtime.run.action.ActionRow.Delivery;
 import io.signalbox.runtime.run.action.ActionRow.Report;
 import io.signalbox.runtime.run.action.McpReceipt;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -27,6 +30,8 @@ import java.util.stream.Stream;
  * its result. That row follows the same rules, and is deleted with its run.
  */
 public record McpRequestRecorder(Rows rows, InstantSource clock) implements McpRequestLog {
+  private static final Duration LONGEST_OVERLAP = Duration.ofDays(1);
+
   /** The stored rows. Each method is one transaction. */
   public interface Rows {
     /** Returns the keyed digest of a request's key. */
@@ -102,25 +107,37 @@ public record McpRequestRecorder(Rows rows, InstantSource clock) implements McpR
   }
 
   @Override
-  public List<String> findLaterWrites(Request request, String earlier, Instant requestedAt) {
+  public List<String> findLaterWrites(
+      Request request, RunView earlier, BiPredicate<String, Instant> outlasted) {
+    Instant since = earlier.startedAt().minus(LONGEST_OVERLAP);
     List<ActionRow> writes =
-        rows.findSince(request.run().tenant(), rowOf(request, earlier).call(), requestedAt).stream()
+        rows.findSince(request.run().tenant(), rowOf(request, earlier.id()).call(), since).stream()
             .filter(it -> request.indirect() || it.mayTakeEffect())
             .toList();
     return writes.stream()
-        .filter(it -> isOf(it, earlier))
+        .filter(it -> isOf(it, earlier.id()))
         .limit(1)
-        .flatMap(own -> writes.stream().filter(it -> mayUndo(it, own)))
+        .flatMap(own -> writes.stream().filter(it -> mayUndo(it, own, earlier, outlasted)))
         .map(it -> it.call().request())
         .toList();
   }
 
-  /** Approvers can release calls in any order, so a call that was sent counts from that time. */
-  private static boolean mayUndo(ActionRow row, ActionRow earlier) {
+  /**
+   * Approvers can release calls in any order, so a call that was sent counts from that time. The
+   * row of a whole request does not have that time, so its end counts.
+   */
+  private static boolean mayUndo(
+      ActionRow row, ActionRow earlier, RunView run, BiPredicate<String, Instant> outlasted) {
     var query = new ActionQuery.Owed(earlier.call());
-    return !query.isEqual(row)
-        && !query.hasOtherIdentity(row)
-        && !(row.progress().cleared() && row.progress().at().isBefore(earlier.progress().at()));
+    if (query.isEqual(row) || query.hasOtherIdentity(row)) {
+      return false;
+    }
+    boolean wasSent = row.progress().cleared();
+    if (!row.progress().at().isBefore(wasSent ? earlier.progress().at() : run.startedAt())) {
+      return true;
+    }
+    Instant effect = earlier.isRequest() ? run.endedAt().orElseThrow() : earlier.progress().at();
+    return (wasSent || row.isRequest()) && outlasted.test(row.call().request(), effect);
   }
 
   private static Requester requesterOf(Delivery delivery) {

@@ -4,6 +4,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.action.ActionNews;
 import io.signalbox.protocol.action.McpRequestLog;
 import io.signalbox.protocol.action.McpRequestQueue;
+import io.signalbox.protocol.run.RunView;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.PolledQuery;
 import io.signalbox.runtime.storage.Sql;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
@@ -79,8 +81,9 @@ public final class McpUpgradeBridge implements McpRequestLog {
   }
 
   @Override
-  public List<String> findLaterWrites(Request request, String earlier, Instant requestedAt) {
-    return log.findLaterWrites(request, earlier, requestedAt);
+  public List<String> findLaterWrites(
+      Request request, RunView earlier, BiPredicate<String, Instant> outlasted) {
+    return log.findLaterWrites(request, earlier, outlasted);
   }
 
   @Override
