@@ -2,6 +2,7 @@ package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -178,6 +179,14 @@ interface HostedCaseScenarios {
                     fields.replace("PAYER", payer).replace("HELPER", helper)));
     String run = crews().start(process, "Refund ORD-1");
     cases().complete(run);
+    if (process.equals("parallel")) {
+      // A trial depends on the branches only if its calls happen to change places.
+      JsonNode recording =
+          crews().client().get("/v1/runs/" + run + "/recording").expect(200).json();
+      List<JsonNode> branches = recording.findValues("branches");
+      assertThat(branches).hasSize(2).doesNotHaveDuplicates();
+      assertThat(branches).extracting(it -> it.at("/0/fork").asText()).containsOnly("0");
+    }
     cases().save(process, "runs: [" + run + "]");
     String subject = "kind: crew, name: %s, version: live".formatted(process);
     cases().assertPasses(process, subject, HostedCases.MODELS);

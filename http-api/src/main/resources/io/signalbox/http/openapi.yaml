@@ -6747,7 +6747,17 @@ components:
             threads: {type: array, items: {type: string}}
         input: {type: object}
         tools: {type: array, items: {type: object}}
-        steps: {type: array, maxItems: 10000, description: The model and tool calls in order. See docs/guides/replay.md., items: {type: object}}
+        steps:
+          type: array
+          maxItems: 10000
+          description: The model and tool calls in order. See docs/guides/replay.md.
+          items:
+            type: object
+            properties:
+              branches:
+                type: array
+                description: The concurrent branches in which a tool call was made. Two calls with the same `fork` and different `id`s have no order.
+                items: {type: object, properties: {fork: {type: integer}, id: {type: integer}}}
         result: {}
         durationMs: {type: integer}
     CallChange:

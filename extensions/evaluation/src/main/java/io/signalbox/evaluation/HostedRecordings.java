@@ -48,7 +48,8 @@ final class HostedRecordings {
         it.askedBy(),
         it.latencyMs(),
         it.match(),
-        it.startMs());
+        it.startMs(),
+        it.branches());
   }
 
   private static Optional<RecordedApproval> withoutTaintRules(RecordedApproval approval) {

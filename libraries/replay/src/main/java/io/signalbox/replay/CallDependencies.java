@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.signalbox.protocol.recording.RecordedStep;
+import io.signalbox.protocol.recording.RecordedStep.Branch;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.replay.CallPairing.Pair;
 import java.util.ArrayList;
@@ -139,12 +140,26 @@ final class CallDependencies {
     return wereTogether(first, second) || areParallel(first, second);
   }
 
-  /** The calls overlapped, or one reply asked for both. */
+  /** The calls overlapped, one reply asked for both, or they were in concurrent branches. */
   private static boolean wereTogether(RecordedStep.ToolStep first, RecordedStep.ToolStep second) {
     Predicate<Long> isBeforeEnd = it -> it < first.startMs().get() + first.latencyMs();
     boolean overlapped =
         first.startMs().isPresent() && second.startMs().filter(isBeforeEnd).isPresent();
-    return overlapped || (first.askedBy().isPresent() && first.askedBy().equals(second.askedBy()));
+    return overlapped
+        || (first.askedBy().isPresent() && first.askedBy().equals(second.askedBy()))
+        || areInDifferentBranches(first.branches(), second.branches());
+  }
+
+  /** This runs for every pair of reordered calls, so it creates no streams or iterators. */
+  private static boolean areInDifferentBranches(List<Branch> one, List<Branch> other) {
+    for (int i = 0; i < one.size(); i++) {
+      for (int j = 0; j < other.size(); j++) {
+        if (one.get(i).fork() == other.get(j).fork() && one.get(i).id() != other.get(j).id()) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /** The gateway's agents may work at the same time, so the order among them is accidental. */

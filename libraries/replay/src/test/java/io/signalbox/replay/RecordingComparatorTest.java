@@ -70,7 +70,8 @@ class RecordingComparatorTest {
         it.askedBy(),
         latencyMs,
         it.match(),
-        Optional.of(startMs));
+        Optional.of(startMs),
+        it.branches());
   }
 
   private static Recording job(List<RecordedStep> steps) {
@@ -218,6 +219,47 @@ class RecordingComparatorTest {
         .isEqualTo("0 changed note");
   }
 
+  /** Returns a call that the agent "payer" made in these branches, read from its JSON form. */
+  private static RecordedStep byPayer(RecordedStep step, String branches) {
+    ObjectNode fields = ((ObjectNode) Json.tree(step)).put("agent", "payer");
+    return Json.fromTree(
+        fields.setAll((ObjectNode) json("{'branches': [" + branches + "]}")), RecordedStep.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          true|{'fork': 0, 'id': 1}|{'fork': 0, 'id': 2}
+          true|{'fork': 0, 'id': 1}, {'fork': 1, 'id': 3}|{'fork': 0, 'id': 1}, {'fork': 1, 'id': 4}
+          true|{'fork': 0, 'id': 1}, {'fork': 1, 'id': 3}|{'fork': 0, 'id': 2}
+          false|{'fork': 0, 'id': 1}|{'fork': 0, 'id': 1}
+          false|{'fork': 0, 'id': 1}|{'fork': 1, 'id': 2}
+          false|{'fork': 0, 'id': 1}, {'fork': 1, 'id': 3}|{'fork': 0, 'id': 1}
+          false|~~|{'fork': 0, 'id': 1}
+          false|~~|~~
+          """)
+  void anAgentsCallsHaveNoOrderOnlyInDifferentBranchesOfOneFork(
+      boolean isSame, String one, String other) {
+    RecordedStep pay = byPayer(timed(PAY, false, 0, 10), one);
+    RecordedStep note = byPayer(timed(call("note", "{'order': 'A1'}", "{}"), false, 50, 10), other);
+
+    assertThat(divergence(job(pay, note), job(note, pay)))
+        .isEqualTo(isSame ? "same" : "0 changed note");
+    assertThat(RecordingComparator.compare(job(pay, note), job(note, pay)).verdict())
+        .isEqualTo(isSame ? ReplayVerdict.SAME : ReplayVerdict.UNDECIDED);
+  }
+
+  @Test
+  void aReplayDoesNotEscapeTheRecordedOrderByForking() {
+    Recording forked =
+        job(byPayer(BOOK, "{'fork': 0, 'id': 2}"), byPayer(PAY, "{'fork': 0, 'id': 1}"));
+    assertThat(divergence(job(byPayer(PAY, ""), byPayer(BOOK, "")), forked))
+        .isEqualTo("0 changed book");
+  }
+
   @Test
   void localToolsWhoseNamesEndAlikeAreDifferentTools() {
     assertThat(
@@ -258,6 +300,7 @@ class RecordingComparatorTest {
   @Test
   void aRecordingIsReadBackAndADamagedOneIsRefusedByItsCause() {
     ObjectNode json = (ObjectNode) Json.tree(job(PAY));
+    assertThat(json.at("/steps/0").has("branches")).isFalse();
     assertThat(Recording.parse(json)).isEqualTo(job(PAY));
     assertThatThrownBy(() -> Recording.parse(json.deepCopy().put("version", 2)))
         .hasMessageContaining("version is 2");

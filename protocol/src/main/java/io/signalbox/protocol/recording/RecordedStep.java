@@ -71,6 +71,12 @@ public sealed interface RecordedStep {
   }
 
   /**
+   * A branch of a fork, or an item of a map that ran several items at once. The numbers only tell
+   * the forks of one recording, and the branches of one fork, apart.
+   */
+  record Branch(int fork, long id) {}
+
+  /**
    * A call of a tool. A workflow's other calls have names such as {@code call:http}, {@code
    * call:approval}, {@code run:shell} and {@code emit:TYPE}.
    *
@@ -80,6 +86,8 @@ public sealed interface RecordedStep {
    * @param refusedBy the rule that denied the call without asking a person
    * @param askedBy the index of the model step whose reply asked for the call
    * @param startMs the time since the recording's first step, which shows the calls that overlapped
+   * @param branches the branches in which the call was made; empty if an earlier version recorded
+   *     it
    */
   record ToolStep(
       String tool,
@@ -93,10 +101,13 @@ public sealed interface RecordedStep {
       Optional<Integer> askedBy,
       long latencyMs,
       Optional<ReplayMatch> match,
-      Optional<Long> startMs)
+      Optional<Long> startMs,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Branch> branches)
       implements RecordedStep {
     @JsonCreator
-    public ToolStep {}
+    public ToolStep {
+      branches = branches == null ? List.of() : List.copyOf(branches);
+    }
 
     /** Creates a step whose start is unknown. */
     public ToolStep(
@@ -123,13 +134,21 @@ public sealed interface RecordedStep {
           askedBy,
           latencyMs,
           match,
-          Optional.empty());
+          Optional.empty(),
+          List.of());
     }
 
     ToolStep withEffect(boolean isEffect) {
       return new ToolStep(
           tool, agent, arguments, isEffect, local, refusedBy, approval, outcome, askedBy, latencyMs,
-          match, startMs);
+          match, startMs, branches);
+    }
+
+    /** Returns a copy that was made in these branches. */
+    public ToolStep withBranches(List<Branch> others) {
+      return new ToolStep(
+          tool, agent, arguments, effect, local, refusedBy, approval, outcome, askedBy, latencyMs,
+          match, startMs, others);
     }
 
     /** Returns whether a policy or the tool's definition required a person's approval. */

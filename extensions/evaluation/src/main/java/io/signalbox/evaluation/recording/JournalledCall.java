@@ -28,6 +28,7 @@ import io.signalbox.runtime.run.state.ChildRunCall;
 import io.signalbox.runtime.run.state.PlanningCalls;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -239,6 +240,7 @@ record JournalledCall(
         askedBy,
         latencyMs(),
         call.first(RunEvent.CallReplayed.class).map(it -> it.note().match()),
-        Optional.of(startMs));
+        Optional.of(startMs),
+        List.of());
   }
 }

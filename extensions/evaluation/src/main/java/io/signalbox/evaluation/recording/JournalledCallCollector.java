@@ -17,11 +17,13 @@ import io.signalbox.runtime.run.state.RunState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,6 +37,7 @@ final class JournalledCallCollector {
   private final Map<Long, String> askedAs = new HashMap<>();
   private final Map<Long, List<Long>> localCalls = new HashMap<>();
   private final Map<String, ToolDefinition> tools = new LinkedHashMap<>();
+  private final BranchTracker branches = new BranchTracker();
 
   private Optional<RunEvent.RunStarted> start = Optional.empty();
   private Optional<JsonNode> output = Optional.empty();
@@ -93,6 +96,11 @@ final class JournalledCallCollector {
                 (first, later) -> first.outcome().isPresent() ? first : later));
   }
 
+  /** Returns the concurrent branches that contain a call, by the executions of their forks. */
+  Map<Long, Long> branchesOf(long id) {
+    return branches.find(id);
+  }
+
   private JournalledCall view(Call call) {
     RunId owner = Objects.requireNonNull(owners.floorEntry(call.request().seq())).getValue();
     return JournalledCall.of(owner, call, Optional.ofNullable(askedAs.get(call.id())));
@@ -111,6 +119,7 @@ final class JournalledCallCollector {
         batch.firstSeq(), batch.copiedFrom().map(it -> new RunId(run.tenant(), it)).orElse(run));
     for (Recorded<RunEvent> it : CallTimeline.eventsOf(batch)) {
       timeline.add(it);
+      branches.add(it.event());
       add(it.event());
     }
   }
@@ -145,6 +154,65 @@ final class JournalledCallCollector {
   private void addTool(ToolDefinition tool) {
     if (!tool.kind().equals(ClientTool.ANSWER_KIND) && !CallerAction.isAction(tool)) {
       tools.put(tool.name(), tool);
+    }
+  }
+
+  /**
+   * Follows the tree of task executions. A map that runs several items at once counts as a fork.
+   */
+  private static final class BranchTracker {
+    private final Map<Long, Long> parents = new HashMap<>();
+    private final Map<Long, String> forkTasks = new HashMap<>();
+    private final Map<Long, Long> firstItems = new HashMap<>();
+    private final Set<Long> branches = new HashSet<>();
+
+    void add(RunEvent event) {
+      switch (event) {
+        case RunEvent.TaskStarted it -> onTaskStarted(it);
+        case RunEvent.ItemStarted it -> onItemStarted(it);
+        case RunEvent.ItemCompleted it -> onItemEnded(it.id());
+        case RunEvent.ItemFaulted it -> onItemEnded(it.id());
+        case RunEvent.ToolRequested it -> parents.put(it.id(), it.parent());
+        case RunEvent.ToolRefused it -> parents.put(it.id(), it.parent());
+        default -> {} // Other events start no branch.
+      }
+    }
+
+    private void onTaskStarted(RunEvent.TaskStarted task) {
+      parents.put(task.id(), task.parent());
+      if (task.shape() == RunEvent.Shape.FORK) {
+        forkTasks.put(task.id(), task.task());
+      }
+      // The tasks of an extension are also children of a fork, but run before or after it.
+      String fork = forkTasks.get(task.parent());
+      if (fork != null && task.task().startsWith(fork + "/fork/")) {
+        branches.add(task.id());
+      }
+    }
+
+    private void onItemStarted(RunEvent.ItemStarted item) {
+      parents.put(item.id(), item.parent());
+      Long first = firstItems.putIfAbsent(item.parent(), item.id());
+      if (first != null) {
+        branches.addAll(List.of(first, item.id()));
+      }
+    }
+
+    /** An item that ran alone precedes the next one. */
+    private void onItemEnded(long id) {
+      if (!branches.contains(id)) {
+        firstItems.remove(parents.get(id));
+      }
+    }
+
+    Map<Long, Long> find(long id) {
+      Map<Long, Long> found = new TreeMap<>();
+      for (long it = id; parents.containsKey(it); it = parents.get(it)) {
+        if (branches.contains(it)) {
+          found.put(parents.get(it), it);
+        }
+      }
+      return found;
     }
   }
 }

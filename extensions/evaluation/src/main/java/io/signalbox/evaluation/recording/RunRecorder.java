@@ -15,6 +15,7 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.job.JobRequestFacts;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.recording.RecordedStep.Branch;
 import io.signalbox.protocol.recording.RecordedToolNames;
 import io.signalbox.protocol.recording.RecordedWait;
 import io.signalbox.protocol.recording.RecordedWait.End;
@@ -66,6 +67,11 @@ final class RunRecorder {
   /** The index of each tool step, by the subject of its waits. */
   private final Map<String, Integer> steps = new HashMap<>();
 
+  private final Map<JournalledCall, List<Branch>> branches = new IdentityHashMap<>();
+
+  /** The number of each fork, by its run and its task execution. */
+  private final Map<List<Object>, Integer> forks = new HashMap<>();
+
   private record Pending(Instant at, Runnable addition) {}
 
   RunRecorder(ActivityStores stores, AgentTurnReader turns, Set<String> gatewayTools) {
@@ -106,14 +112,29 @@ final class RunRecorder {
 
   /** Includes the calls of a task execution. A job's child runs count as single tool calls. */
   void include(RunId run, long root) {
+    include(run, root, List.of());
+  }
+
+  private void include(RunId run, long root, List<Branch> outer) {
     for (JournalledCall call : read(run).callsBelow(root)) {
       calls.add(call);
+      List<Branch> own = new ArrayList<>(outer);
+      read(run)
+          .branchesOf(call.id())
+          .forEach((fork, id) -> own.add(new Branch(numberOf(run, fork), id)));
+      branches.put(call, own);
       localCalls.put(call, read(run).localCallsOf(call.id()));
       if (calls.size() > 2 * Recording.MAX_STEPS) {
         throw RecordingBuilder.unavailable("The work has too many calls to be recorded.");
       }
-      call.child().filter(it -> !runs.containsKey(it)).ifPresent(it -> include(it, RunState.ROOT));
+      call.child()
+          .filter(it -> !runs.containsKey(it))
+          .ifPresent(it -> include(it, RunState.ROOT, own));
     }
+  }
+
+  private int numberOf(RunId run, long fork) {
+    return forks.computeIfAbsent(List.of(run, fork), _ -> forks.size());
   }
 
   Recording build(String kind, String id, JsonNode input, Optional<JsonNode> output) {
@@ -166,7 +187,7 @@ final class RunRecorder {
 
   private void addToolCall(JournalledCall call, Set<String> readingTools) {
     var step = call.toStep(askedBy(call), builder.offsetMs(call.startedAt()), readingTools);
-    int index = builder.add(step, call.startedAt());
+    int index = builder.add(step.withBranches(branches.get(call)), call.startedAt());
     steps.put(SessionWait.subjectOf(call.run(), call.id()), index);
   }
 
