@@ -38,6 +38,8 @@ import java.util.function.Consumer;
 record EventTheme() implements Theme {
   private static final String RUN = "event-listener";
   private static final int MAX_ROUNDS = 30;
+  private static final int MAX_STEPS = 20;
+  private static final int MAX_BURST = 40;
 
   /** The workflow notes the number of each event, and ends after the number 0. */
   private static final String WORKFLOW =
@@ -105,7 +107,7 @@ record EventTheme() implements Theme {
     Shape shape = Shape.values()[random.nextInt(Shape.values().length)];
     List<Step> steps =
         new ArrayList<>(List.of(new PublishEvent(-1, true), new StartListener(shape)));
-    for (int n = 1, count = random.nextInt(3, 20); n <= count; n++) {
+    for (int n = 1, count = random.nextInt(3, MAX_STEPS); n <= count; n++) {
       steps.add(
           switch (random.nextInt(10)) {
             case 0 -> new FaultListener();
@@ -114,6 +116,13 @@ record EventTheme() implements Theme {
             default -> new PublishEvent(n, random.nextInt(5) > 0);
           });
     }
+    // An event is offered twice only if the router misses an answer. That takes many deliveries,
+    // and a pause in which the run works through them before the faults stop.
+    steps.add(new RetryListener());
+    for (int n = MAX_STEPS + 1, last = MAX_STEPS + random.nextInt(MAX_BURST); n <= last; n++) {
+      steps.add(new PublishEvent(n, true));
+    }
+    steps.add(new Step.Pause(60_000));
     return base.withSteps(steps);
   }
 
