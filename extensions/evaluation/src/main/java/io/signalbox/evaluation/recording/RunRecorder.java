@@ -187,7 +187,8 @@ final class RunRecorder {
 
   private void addToolCall(JournalledCall call, Set<String> readingTools) {
     var step = call.toStep(askedBy(call), builder.offsetMs(call.startedAt()), readingTools);
-    int index = builder.add(step.withBranches(branches.get(call)), call.startedAt());
+    List<Branch> own = branches.getOrDefault(call, List.of());
+    int index = builder.add(step.withBranches(own), call.startedAt());
     steps.put(SessionWait.subjectOf(call.run(), call.id()), index);
   }
 
