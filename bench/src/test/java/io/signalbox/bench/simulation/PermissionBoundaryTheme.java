@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 final class PermissionBoundaryTheme implements Theme {
   private static final Step PAUSE = new Step.Pause(2000);
   private static final Step.Request APPROVE = new Step.Decide(0, true, 0);
+  private static final List<Entrance> ENTRANCES = List.of(Entrance.values());
   private static final List<Entrance> CHATS =
       Stream.of(Entrance.values()).filter(Entrance::isChat).toList();
 
@@ -43,7 +44,7 @@ final class PermissionBoundaryTheme implements Theme {
     steps.add(
         new Step.FailTool(random.nextBoolean() ? Failure.ANSWER_LOST : Failure.ERROR_AFTER_EFFECT));
     for (int caller = 0; caller <= budget; caller++) {
-      callers.add(Entrance.values()[random.nextInt(Entrance.values().length)]);
+      callers.add(ENTRANCES.get(random.nextInt(ENTRANCES.size())));
       steps.addAll(
           List.of(new Step.Connect(caller), ask(caller + 1, caller), PAUSE, APPROVE, PAUSE));
     }
