@@ -36,6 +36,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding.Passivate;
+import org.apache.pekko.persistence.testkit.javadsl.PersistenceTestKit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -201,8 +202,7 @@ class SessionEntityTest {
   @Test
   void aFailedWriteIsSurvivedAndTheMessageSentAgainGoesThrough() {
     var behavior = stand.entity(_ -> SessionFixtures.text("hi"), SessionEntityHarness.SETTINGS);
-    var journal = stand.session().persistenceTestKit();
-    journal.clearAll();
+    var journal = PersistenceTestKit.create(stand.kit.system());
     journal.failNextPersisted("session|" + SESSION.text());
     var session = stand.kit.spawn(behavior);
     session.tell(converse("k1", agent()));
@@ -247,8 +247,7 @@ class SessionEntityTest {
               }
             },
             SessionEntityHarness.SETTINGS);
-    var journal = stand.session().persistenceTestKit();
-    journal.clearAll();
+    var journal = PersistenceTestKit.create(stand.kit.system());
     var first = stand.kit.spawn(behavior);
     first.tell(converse("k1", agent()));
     begun.await();
@@ -339,8 +338,7 @@ class SessionEntityTest {
               }
             },
             SessionEntityHarness.SETTINGS);
-    var journal = stand.session().persistenceTestKit();
-    journal.clearAll();
+    var journal = PersistenceTestKit.create(stand.kit.system());
     Supplier<List<SessionEvent>> events =
         () ->
             journal.persistedInStorage("session|" + SESSION.text()).stream()
