@@ -44,6 +44,7 @@ public final class ActionLedger {
   private final Map<String, ActionRow> rows = new LinkedHashMap<>();
   private final Set<ActionQuery> queries = new HashSet<>();
   private final Set<String> claimed = new HashSet<>();
+  private final Set<String> renewed = new HashSet<>();
   private final List<ActionRow> told = new ArrayList<>();
   private final List<ActionRow> offers = new ArrayList<>();
 
@@ -121,16 +122,26 @@ public final class ActionLedger {
     return facts;
   }
 
-  /** Adds or updates a call's row. It gets its state from the events of the batch. */
+  /**
+   * Adds or updates a call's row. It gets its state from the events of the batch. A claim after a
+   * wait keeps the requested arguments, which the record may not have yet.
+   */
   public void claim(ActionRow.Call call, Instant now) {
-    claimed.add(call.id());
-    rows.merge(
+    boolean isAfterWait = call.content().arguments().isEmpty();
+    boolean isFirstInBatch = claimed.add(call.id());
+    if (!isAfterWait) {
+      renewed.remove(call.id());
+    } else if (isFirstInBatch) {
+      renewed.add(call.id());
+    }
+    ActionRow old = rows.get(call.id());
+    ActionRow.Call next =
+        old != null && isAfterWait ? call.withArguments(old.call().content().arguments()) : call;
+    rows.put(
         call.id(),
-        ActionRow.requested(call, now),
-        (old, fresh) ->
-            old.progress().state().isEmpty()
-                ? fresh
-                : new ActionRow(call, old.progress(), old.delivery()));
+        old == null || old.progress().state().isEmpty()
+            ? ActionRow.requested(next, now)
+            : new ActionRow(next, old.progress(), old.delivery()));
   }
 
   /** Claims a call that a fork sends again, because its source may have edited its own since. */
@@ -290,13 +301,21 @@ public final class ActionLedger {
     return Set.copyOf(queries);
   }
 
-  /** Returns the rows to store before the batch is journalled. */
+  /**
+   * Returns the rows to store before the batch is journalled. One that only renews the claim of an
+   * earlier batch has no digest of arguments.
+   */
   public List<ActionRow> claims() {
     return claimed.stream()
         .sorted()
         .flatMap(it -> Stream.ofNullable(rows.get(it)))
         .filter(
             it -> it.progress().state().filter(state -> state != CallState.WITHDRAWN).isPresent())
+        .map(
+            it ->
+                renewed.contains(it.call().id())
+                    ? new ActionRow(it.call().withArguments(""), it.progress(), it.delivery())
+                    : it)
         .toList();
   }
 

@@ -44,6 +44,11 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
       return run + "-" + number;
     }
 
+    Call withArguments(String digest) {
+      Content other = content.withArguments(digest);
+      return new Call(run, number, tool, agent, owner, request, conversation, delegates, other);
+    }
+
     /** Returns whose history the call belongs to. An end user's name is private to a team. */
     public String subject() {
       return owner

@@ -123,6 +123,43 @@ class ActionLedgerTest {
   }
 
   @Test
+  void aCallThatWaitsAndIsDecidedAgainInOneBatchKeepsItsArguments() {
+    ActionLedger ledger = new ActionLedger("first", ActionLedger.Facts.NONE);
+    RunEvent requested =
+        new RunEvent.ToolRequested(
+            2,
+            1,
+            "/do/0",
+            new SessionId("t", "a", "s"),
+            "c1",
+            "pay",
+            Json.object(),
+            "agent-tools",
+            Optional.empty());
+
+    ledger.claim(call("first", CHAT, "paris"), Instant.EPOCH);
+    ledger.add(List.of(requested), Instant.EPOCH);
+    ledger.claim(call("first", CHAT, ""), Instant.EPOCH);
+
+    assertThat(ledger.claims()).map(it -> it.call().content().arguments()).containsExactly("paris");
+  }
+
+  @Test
+  void aRenewedClaimStaysEqualToARepeatInTheSameBatch() {
+    ActionRow waiting = earlier(MCP, CallState.HELD, Report.MENTIONED, RunStatus.WAITING);
+    var facts =
+        new ActionLedger.Facts(
+            "key", List.of(waiting), Map.of(), Set.of(), Map.of(), ActionLineage.NONE);
+    ActionLedger ledger = new ActionLedger("first", facts);
+    var repeat = new ActionQuery.Owed(call("second", MCP, "paris"));
+
+    ledger.claim(call("first", MCP, ""), Instant.EPOCH);
+
+    assertThat(ledger.findOwed(repeat, List.of(), Instant.EPOCH)).hasSize(1);
+    assertThat(ledger.claims()).map(it -> it.call().content().arguments()).containsExactly("");
+  }
+
+  @Test
   void aLostClaimIgnoresTheTaskThatGetsItsNumber() {
     ActionRow lost = ActionRow.requested(call("first", CHAT, "paris"), Instant.EPOCH);
     RunEvent other =
