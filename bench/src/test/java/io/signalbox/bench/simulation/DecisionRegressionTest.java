@@ -54,6 +54,11 @@ final class DecisionRegressionTest {
   }
 
   @Test
+  void aRequestPassesToThePresentApproversAlthoughAPolicyDeniesItsCall() {
+    play(Simulation.of(65379775627380L));
+  }
+
+  @Test
   void aReviewCoversNoChangedToolWithTheSafeDefaults() {
     var workflow =
         new RefundWorkflow(Sender.REVIEWED_TOOL, Layer.CHILD, Set.of(), CLERKS, "ask", 900, 900);

@@ -70,10 +70,21 @@ public final class PolicyEngine {
 
   /** Returns the decision on one call. */
   public static PolicyDecision decide(PolicyRequest request) {
+    return decide(request, checksOf(request));
+  }
+
+  /** Returns the approvals that the rules ask for, even if another rule refuses the call. */
+  public static List<PolicyCheckResult.RequireApproval> findApprovals(PolicyRequest request) {
+    DecisionBuilder builder = new DecisionBuilder(request);
+    checksOf(request).forEach(it -> builder.add(it.evaluate(request)));
+    return List.copyOf(builder.asks);
+  }
+
+  private static List<PolicyCheck> checksOf(PolicyRequest request) {
     if (request.requester() instanceof PolicyRequest.Requester.Task) {
-      return decide(request, TASK_CHECKS);
+      return TASK_CHECKS;
     }
-    return decide(request, request.local().isPresent() ? LOCAL_CHECKS : CHECKS);
+    return request.local().isPresent() ? LOCAL_CHECKS : CHECKS;
   }
 
   /**

@@ -165,18 +165,35 @@ class ApprovalConditionsTest {
     assertThat(open(play).approvers()).containsExactly("user:" + voter);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"arguments.amount > 500", "history.count('pay', duration('24h')) > 5"})
+  void aDenialDoesNotLetAFormerApproverReleaseTheCallWithAnEdit(String denied) {
+    RunSimulator play = require(paying(""), 1, "user:ann").start("{}");
+    List<Policy.Rule> rules =
+        List.of(
+            rule(Policy.Effect.ASK, "arguments.amount > 300", "user:bob"),
+            rule(Policy.Effect.DENY, denied));
+    require(play, 1).policies(new Policy("p", "", "enforce", rules));
+    assertThat(edit(play, "{'order':1,'amount':200}").sent()).isEmpty();
+    assertThat(play.refusal).containsInstanceOf(Refusal.NotAllowed.class);
+    assertThat(open(play.pass(Duration.ZERO)).approvers()).containsExactly("user:bob");
+  }
+
   private static RunSimulator asking(RunSimulator play, String when, String approver) {
-    var rule =
-        new Policy.Rule(
-            "ask",
-            Policy.Effect.ASK,
-            List.of("pay"),
-            Optional.of(when),
-            List.of(approver),
-            Optional.empty(),
-            List.of(),
-            Optional.empty());
-    return play.policies(new Policy("p", "", "enforce", List.of(rule)));
+    return play.policies(
+        new Policy("p", "", "enforce", List.of(rule(Policy.Effect.ASK, when, approver))));
+  }
+
+  private static Policy.Rule rule(Policy.Effect effect, String when, String... approvers) {
+    return new Policy.Rule(
+        effect == Policy.Effect.ASK ? "ask" : "deny",
+        effect,
+        List.of("pay"),
+        Optional.of(when),
+        List.of(approvers),
+        Optional.empty(),
+        List.of(),
+        Optional.empty());
   }
 
   @ParameterizedTest

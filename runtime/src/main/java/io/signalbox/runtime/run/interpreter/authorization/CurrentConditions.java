@@ -83,7 +83,8 @@ public record CurrentConditions(
   }
 
   /**
-   * A rule that needs the earlier actions cannot be evaluated here, so the gate applies it later.
+   * A rule that needs the earlier actions cannot be evaluated here, so the gate applies it later. A
+   * denial does not keep the request with its former approvers, whose edit could lift it.
    */
   private List<RequireApproval> findDue(ApprovalView approval) {
     PolicyRequest request =
@@ -93,7 +94,7 @@ public record CurrentConditions(
             .filter(it -> it.error().isPresent())
             .map(it -> it.ruleName())
             .toList();
-    return PolicyEngine.decide(request).approvals().stream()
+    return PolicyEngine.findApprovals(request).stream()
         .filter(it -> !undecided.contains(it.rule()))
         .toList();
   }
