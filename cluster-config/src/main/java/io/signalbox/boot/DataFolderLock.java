@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -12,9 +13,8 @@ import java.nio.file.StandardOpenOption;
 record DataFolderLock(FileLock lock) implements AutoCloseable {
   /** Acquires the lock. Fails if another process holds it for the same node index. */
   static DataFolderLock acquire(Path data, int node) throws IOException {
-    Path file = data.resolve("node-" + node + ".lock");
     FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel.open(fileOf(data, node), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
       FileLock lock = channel.tryLock();
       if (lock != null) {
@@ -26,6 +26,21 @@ record DataFolderLock(FileLock lock) implements AutoCloseable {
     }
     channel.close();
     throw new IOException(inUseMessage(data));
+  }
+
+  /** Returns whether that node runs, in whatever container. */
+  static boolean isHeld(Path data, int node) throws IOException {
+    try (FileChannel channel = FileChannel.open(fileOf(data, node), StandardOpenOption.READ)) {
+      return channel.tryLock(0, Long.MAX_VALUE, true) == null;
+    } catch (NoSuchFileException neverStarted) {
+      return false;
+    } catch (OverlappingFileLockException heldByThisProcess) {
+      return true;
+    }
+  }
+
+  private static Path fileOf(Path data, int node) {
+    return data.resolve("node-" + node + ".lock");
   }
 
   private static String inUseMessage(Path data) {

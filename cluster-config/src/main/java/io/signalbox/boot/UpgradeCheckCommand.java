@@ -8,7 +8,6 @@ import io.signalbox.boot.config.ServerArguments;
 import io.signalbox.boot.database.DatabaseAddress;
 import io.signalbox.boot.database.DatabaseSessions;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
-import io.signalbox.boot.postgres.RunningPostgres;
 import io.signalbox.boot.telemetry.LoggingSetup;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.cluster.UpgradeReport;
@@ -23,7 +22,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Implements {@code ./signalbox server upgrade check}, which needs no running gateway and never
@@ -91,13 +89,8 @@ public final class UpgradeCheckCommand {
           "The folder %s has no database. Name the server's folder with --data, or its database with --db-url or --config."
               .formatted(settings.data()));
     }
-    Optional<EmbeddedPostgres.ConnectionInfo> running = EmbeddedPostgres.find(settings.data());
-    if (running.isPresent()) {
-      EmbeddedPostgres.ConnectionInfo it = running.get();
-      return checkAt(new DatabaseAddress(it.url(), it.user(), it.password()), config);
-    }
-    try (RunningPostgres it = EmbeddedPostgres.start(settings.data())) {
-      return checkAt(new DatabaseAddress(it.url(), it.user(), it.password()), config);
+    try (BorrowedDatabase database = BorrowedDatabase.open(settings.data())) {
+      return checkAt(database.address(), config);
     }
   }
 

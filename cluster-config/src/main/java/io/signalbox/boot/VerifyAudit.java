@@ -11,8 +11,6 @@ import io.signalbox.boot.config.ServerArguments;
 import io.signalbox.boot.database.DatabaseAddress;
 import io.signalbox.boot.database.DatabaseSessions;
 import io.signalbox.boot.database.StoredFormatCheck;
-import io.signalbox.boot.postgres.EmbeddedPostgres;
-import io.signalbox.boot.postgres.RunningPostgres;
 import io.signalbox.boot.telemetry.LoggingSetup;
 import io.signalbox.runtime.audit.OfflineAuditVerifier;
 import io.signalbox.runtime.storage.Sql;
@@ -105,13 +103,9 @@ public final class VerifyAudit {
               + data
               + ". Specify it with --data, or specify the database with --db-url.");
     }
-    Optional<EmbeddedPostgres.ConnectionInfo> running = EmbeddedPostgres.find(data);
-    if (running.isPresent()) {
-      EmbeddedPostgres.ConnectionInfo it = running.get();
-      return verifyDatabase(export, key, it.url(), it.user(), it.password());
-    }
-    try (RunningPostgres started = EmbeddedPostgres.start(data)) {
-      return verifyDatabase(export, key, started.url(), started.user(), started.password());
+    try (BorrowedDatabase database = BorrowedDatabase.open(data)) {
+      DatabaseAddress address = database.address();
+      return verifyDatabase(export, key, address.url(), address.user(), address.password());
     }
   }
 

@@ -102,6 +102,20 @@ class BootTest {
   }
 
   @Test
+  void aCommandStartsTheDatabaseOnlyIfNoGatewayUsesTheFolder() throws Exception {
+    try (DataFolderLock _ = DataFolderLock.acquire(data, 1)) {
+      assertThatThrownBy(() -> BorrowedDatabase.open(data).close())
+          .hasMessageContaining("in the gateway's own container");
+    }
+    try (BorrowedDatabase first = BorrowedDatabase.open(data);
+        DataFolderLock _ = DataFolderLock.acquire(data, 1)) {
+      BorrowedDatabase.open(data).close();
+      assertThat(EmbeddedPostgres.find(data).orElseThrow().url()).isEqualTo(first.address().url());
+    }
+    assertThat(EmbeddedPostgres.find(data)).isEmpty();
+  }
+
+  @Test
   void aSecondGatewayOnTheSameFolderIsRefusedAndHarmsNothing() throws Exception {
     try (GatewayNode gateway = start(List.of("--data", data.toString()))) {
       gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);

@@ -1,11 +1,13 @@
 package io.signalbox.cli.demo;
 
 import io.signalbox.cli.CliException;
+import io.signalbox.cli.PollDelay;
 import io.signalbox.cli.TerminalWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +18,9 @@ import java.util.stream.Stream;
  * of both processes.
  */
 record DemoWorkspace(Path directory) {
+  private static final Duration STOP_POLL = Duration.ofMillis(100);
+  private static final int MAX_STOP_POLLS = 300;
+
   static DemoWorkspace create() throws CliException {
     try {
       Path directory = Files.createTempDirectory("signalbox-demo-");
@@ -61,7 +66,10 @@ record DemoWorkspace(Path directory) {
         String pid = Files.readAllLines(file).getFirst().strip();
         Optional<ProcessHandle> process = ProcessHandle.of(Long.parseLong(pid));
         if (process.isPresent() && process.get().destroy()) {
-          process.get().onExit().join();
+          // The process itself stays as a zombie in a container whose first process collects none.
+          for (int waited = 0; Files.exists(file) && waited < MAX_STOP_POLLS; waited++) {
+            PollDelay.sleep(STOP_POLL);
+          }
         }
       } catch (IOException | NumberFormatException e) {
         TerminalWriter.standardError()

@@ -1,5 +1,6 @@
 package io.signalbox.boot.postgres;
 
+import io.signalbox.boot.postgres.Postmaster.State;
 import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -28,6 +29,7 @@ public final class EmbeddedPostgres {
   private static final Logger log = LoggerFactory.getLogger(EmbeddedPostgres.class);
   private static final int ATTEMPTS = 10;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
   private EmbeddedPostgres() {}
 
@@ -61,15 +63,18 @@ public final class EmbeddedPostgres {
   /** Returns the data folder's database if another process is running it, after its start. */
   public static Optional<ConnectionInfo> find(Path data) throws IOException {
     PostgresLayout layout = PostgresLayout.of(data, Map.of());
-    Optional<Postmaster> existing = Postmaster.find(layout.cluster());
-    if (existing.isEmpty() || !layout.hasPassword()) {
+    if (!Files.exists(Postmaster.pidFile(layout.folder()))) {
       return Optional.empty();
     }
     // A new server accepts connections before the holder of the lock has created the database.
     try (FileChannel channel = openLock(layout);
         FileLock _ = channel.lock()) {
+      Optional<Postmaster> named = Postmaster.read(layout.folder());
+      if (named.isEmpty() || named.get().probe() != State.READY) {
+        return Optional.empty();
+      }
       return Optional.of(
-          new ConnectionInfo(url(existing.get().port(), DATABASE), USER, layout.password()));
+          new ConnectionInfo(url(named.get().port(), DATABASE), USER, layout.password()));
     } catch (OverlappingFileLockException startingInThisProcess) {
       return Optional.empty();
     }
@@ -83,20 +88,18 @@ public final class EmbeddedPostgres {
   public static void delete(Path data) throws IOException {
     try {
       PostgresLayout layout = PostgresLayout.of(data, Map.of());
-      Optional<Postmaster> running = Postmaster.find(layout.cluster());
-      if (running.isPresent()) {
-        new RunningPostgres(layout, running.get(), true).close();
-      }
+      stop(layout);
       DataFolders.delete(layout.folder());
     } finally {
       DataFolders.delete(data);
     }
   }
 
-  /** Returns whether a database runs in another gateway's data folder, which stays untouched. */
+  /** Returns whether a database runs in another gateway's data folder. */
   public static boolean isRunningIn(Path data) {
     try {
-      return Postmaster.find(data.resolve("pg").resolve("data")).isPresent();
+      Optional<Postmaster> named = Postmaster.read(data.resolve("pg"));
+      return named.isPresent() && named.get().probe() != State.GONE;
     } catch (IOException e) {
       log.debug("The folder {} cannot be read.", data, e);
       return false;
@@ -113,9 +116,9 @@ public final class EmbeddedPostgres {
   private static RunningPostgres startOrAdopt(PostgresLayout layout) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
-        Optional<Postmaster> existing = Postmaster.find(layout.cluster());
+        Optional<Postmaster> existing = findSurvivor(layout);
         existing.ifPresent(
-            found -> log.info("Adopting the running database with pid {}.", found.process().pid()));
+            found -> log.info("Adopting the running database with pid {}.", found.pid()));
         Postmaster postmaster =
             existing.isPresent() ? existing.get() : launch(layout, layout.port());
         createDatabase(postmaster.port(), layout.password());
@@ -127,6 +130,61 @@ public final class EmbeddedPostgres {
         log.warn("The embedded database does not start yet: {}", e.getMessage());
         RetryPause.of(Duration.ofMillis(Math.min(2_000, 100L << attempt)));
       }
+    }
+  }
+
+  /** Starts a server that has died on its previous port, unless another process has done so. */
+  static Postmaster restart(PostgresLayout layout, int port) throws IOException {
+    try (FileChannel channel = openLock(layout);
+        FileLock lock = channel.tryLock()) {
+      if (lock == null) {
+        throw new IOException("Another process is starting the database.");
+      }
+      Optional<Postmaster> existing = findSurvivor(layout);
+      if (existing.isPresent() && existing.get().port() != port) {
+        throw new IOException(
+            "Another process has started the database on port %d. Restart the gateway."
+                .formatted(existing.get().port()));
+      }
+      return existing.isPresent() ? existing.get() : launch(layout, port);
+    } catch (OverlappingFileLockException e) {
+      throw new IOException("Another thread is looking for the database.", e);
+    }
+  }
+
+  /** Returns the folder's running server, or makes way for a new one. The caller holds the lock. */
+  private static Optional<Postmaster> findSurvivor(PostgresLayout layout) throws IOException {
+    Optional<Postmaster> named = Postmaster.read(layout.folder());
+    if (named.isEmpty()) {
+      return named;
+    }
+    return switch (named.get().probe()) {
+      case READY -> named;
+      case BUSY -> throw new IOException("The running database does not accept connections.");
+      // PostgreSQL would mistake a zombie, or any process that has the same id, for the old
+      // server. Its shared memory still keeps it from starting beside remaining backends.
+      case GONE -> {
+        Files.deleteIfExists(Postmaster.pidFile(layout.folder()));
+        yield Optional.empty();
+      }
+      // The pid file stays, so PostgreSQL refuses to start if its process exists.
+      case UNKNOWN -> Optional.empty();
+    };
+  }
+
+  /** Stops the folder's server gracefully. A pid file that a dead server left is not obeyed. */
+  static void stop(PostgresLayout layout) {
+    try {
+      Optional<Postmaster> named = Postmaster.read(layout.folder());
+      if (named.isPresent() && named.get().probe() != State.GONE) {
+        var program = layout.program("pg_ctl");
+        String timeout = "--timeout=" + STOP_TIMEOUT.toSeconds();
+        String data = "--pgdata=" + layout.cluster();
+        Duration maxWait = STOP_TIMEOUT.plusSeconds(5);
+        layout.account().run(maxWait, program, "stop", "--wait", "--mode=fast", timeout, data);
+      }
+    } catch (IOException e) {
+      log.warn("The embedded database did not stop gracefully: {}", e.getMessage());
     }
   }
 
@@ -175,19 +233,25 @@ public final class EmbeddedPostgres {
     } catch (IOException e) {
       throw new IOException(PostgresLogReader.lastFatalError(layout).orElse(e.getMessage()), e);
     }
-    return Postmaster.find(layout.cluster())
+    return Postmaster.read(layout.folder())
         .orElseThrow(() -> new IOException("The database stopped immediately after it started."));
   }
 
   private static void createDatabase(int port, String password) throws IOException {
-    try (Connection connection =
-        DriverManager.getConnection(url(port, "postgres"), USER, password)) {
+    try (Connection connection = connect(port, password)) {
+      connection.setNetworkTimeout(Runnable::run, (int) TIMEOUT.toMillis());
       if (!Sql.exists(connection, "select 1 from pg_database where datname = ?", DATABASE)) {
         Sql.execute(connection, "create database " + DATABASE);
       }
     } catch (SQLException e) {
       throw new IOException("The embedded database does not answer: " + e.getMessage(), e);
     }
+  }
+
+  /** Connects to the database that every server has, with a short timeout. */
+  static Connection connect(int port, String password) throws SQLException {
+    String options = "?sslmode=disable&connectTimeout=10&socketTimeout=10";
+    return DriverManager.getConnection(url(port, "postgres") + options, USER, password);
   }
 
   static String url(int port, String database) {

@@ -50,6 +50,12 @@ record PostgresAccount(int uid) {
     return new PostgresAccount(root ? UNPRIVILEGED_UID : -1);
   }
 
+  /** Lets root work on another user's database as that user, so that the owner keeps it. */
+  PostgresAccount forFolder(Path folder) throws IOException {
+    int owner = Files.exists(folder) ? (int) Files.getAttribute(folder, "unix:uid") : 0;
+    return isSeparateUser() && owner > 0 ? new PostgresAccount(owner) : this;
+  }
+
   boolean isSeparateUser() {
     return uid >= 0;
   }

@@ -40,7 +40,7 @@ record PostgresLayout(
   static PostgresLayout of(Path data, Map<String, String> settings) throws IOException {
     Path real = DataFolders.createTraversable(data).toRealPath();
     Platform platform = Platform.current();
-    PostgresAccount account = PostgresAccount.current(platform);
+    PostgresAccount account = PostgresAccount.current(platform).forFolder(real.resolve("pg"));
     Path base = real;
     if (account.isSeparateUser() && !DataFolders.isTraversable(real, account.uid())) {
       base = SYSTEM_DATA.resolve(digest(real.toString()));
@@ -80,10 +80,6 @@ record PostgresLayout(
     return Files.readString(file, StandardCharsets.UTF_8).strip();
   }
 
-  boolean hasPassword() {
-    return Files.exists(passwordFile());
-  }
-
   Path passwordFile() {
     return folder.resolve("password");
   }
@@ -108,13 +104,13 @@ record PostgresLayout(
     throw new IOException("No port is free between " + FIRST_PORT + " and " + END_PORT + ".");
   }
 
-  private static boolean isFree(int port) {
+  static boolean isFree(int port) {
     try (ServerSocket probe = new ServerSocket()) {
       probe.setReuseAddress(true);
       probe.bind(new java.net.InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1);
       return true;
     } catch (IOException e) {
-      log.debug("Port {} cannot be bound.", port, e);
+      log.trace("Port {} cannot be bound.", port, e);
       return false;
     }
   }

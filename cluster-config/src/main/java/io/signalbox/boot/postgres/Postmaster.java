@@ -1,79 +1,78 @@
 package io.signalbox.boot.postgres;
 
-import io.signalbox.protocol.support.platform.Platform;
+import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running database server, as identified by its pid file. */
-record Postmaster(ProcessHandle process, int port) {
+/**
+ * The database server that a folder's pid file names. Only a connection shows whether it still
+ * runs. Its process id may belong to a zombie or to another program by now, and a container does
+ * not let one user inspect the processes of another.
+ *
+ * @param folder the database's folder, which holds its password and its cluster folder
+ */
+record Postmaster(Path folder, long pid, int port) {
   private static final Logger log = LoggerFactory.getLogger(Postmaster.class);
 
-  /** The pid file's start time is rounded down to a second. */
-  private static final Duration TOLERANCE = Duration.ofSeconds(2);
-
-  /**
-   * Returns the running server of this cluster folder, if any. A reused process id is not mistaken
-   * for it.
-   */
-  static Optional<Postmaster> find(Path cluster) throws IOException {
-    return find(cluster, Platform.current());
+  /** What a connection to the server's port shows. */
+  enum State {
+    /** The server runs in this folder and accepts connections. */
+    READY,
+    /** A server is starting, stopping or full, and may be the one of this folder. */
+    BUSY,
+    /** Nothing listens, or the server runs in the folder of which this one is a copy. */
+    GONE,
+    /** Something listens, but it does not answer or does not know the folder's password. */
+    UNKNOWN
   }
 
-  static Optional<Postmaster> find(Path cluster, Platform platform) throws IOException {
-    List<String> lines;
+  /** Reads the folder's pid file, if it has a complete one. */
+  static Optional<Postmaster> read(Path folder) throws IOException {
     try {
-      lines = Files.readAllLines(cluster.resolve("postmaster.pid"));
-    } catch (NoSuchFileException e) {
-      log.debug("There is no pid file in {}.", cluster, e);
+      List<String> lines = Files.readAllLines(pidFile(folder));
+      long pid = Long.parseLong(lines.get(0).strip());
+      return Optional.of(new Postmaster(folder, pid, Integer.parseInt(lines.get(3).strip())));
+    } catch (NoSuchFileException | IndexOutOfBoundsException | NumberFormatException e) {
+      log.debug("There is no complete pid file in {}.", folder, e);
       return Optional.empty();
     }
-    if (lines.size() < 4) {
-      return Optional.empty();
-    }
-    long pid = Long.parseLong(lines.get(0).strip());
-    int port = Integer.parseInt(lines.get(3).strip());
-    return ProcessHandle.of(pid)
-        .filter(ProcessHandle::isAlive)
-        .filter(
-            it ->
-                platform.isLinux()
-                    ? hasWorkingDirectory(pid, cluster)
-                    : wrotePidFile(it, cluster, lines))
-        .map(process -> new Postmaster(process, port));
+  }
+
+  static Path pidFile(Path folder) {
+    return folder.resolve("data/postmaster.pid");
   }
 
   /**
-   * Identifies the server on a system without {@code /proc}. The pid file holds the server's folder
-   * and start time. A process that reuses the id started later, and a copied file names another
-   * folder.
+   * Connects to the server. A copy of a folder has the same port and password as its original, and
+   * a path may have been moved or mounted elsewhere. The server is therefore asked for a file that
+   * exists only in this folder.
    */
-  private static boolean wrotePidFile(ProcessHandle process, Path cluster, List<String> lines) {
-    Instant latest = Instant.ofEpochSecond(Long.parseLong(lines.get(2).strip())).plus(TOLERANCE);
-    ProcessHandle.Info info = process.info();
-    try {
-      return info.command().filter(it -> it.endsWith("/postgres")).isPresent()
-          && info.startInstant().filter(it -> !it.isAfter(latest)).isPresent()
-          && Files.isSameFile(Path.of(lines.get(1)), cluster);
-    } catch (IOException e) {
-      log.debug("The pid file in {} names a folder that cannot be read.", cluster, e);
-      return false;
-    }
-  }
-
-  private static boolean hasWorkingDirectory(long pid, Path cluster) {
-    try {
-      return Path.of("/proc", Long.toString(pid), "cwd").toRealPath().equals(cluster.toRealPath());
-    } catch (IOException e) {
-      log.debug("Process {} cannot be inspected, so it is not this gateway's database.", pid, e);
-      return false;
+  State probe() throws IOException {
+    String password = Files.readString(folder.resolve("password")).strip();
+    try (Connection connection = EmbeddedPostgres.connect(port, password)) {
+      Path marker = Files.createTempFile(folder, "probe-", "");
+      try {
+        String sql = "select from pg_stat_file(?, true) where size is not null";
+        return Sql.exists(connection, sql, "../" + marker.getFileName()) ? State.READY : State.GONE;
+      } finally {
+        Files.delete(marker);
+      }
+    } catch (SQLException e) {
+      log.debug("The server of {} does not answer on port {}.", folder, port, e);
+      if (e.getCause() instanceof ConnectException) {
+        return State.GONE;
+      }
+      // These classes of SQL states are "insufficient resources" and "operator intervention".
+      return String.valueOf(e.getSQLState()).matches("5[37]...") ? State.BUSY : State.UNKNOWN;
     }
   }
 }

@@ -4,11 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,14 +15,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class RunningPostgres implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(RunningPostgres.class);
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
   private static final Duration MAX_RESTART_DELAY = Duration.ofSeconds(5);
 
   private final PostgresLayout layout;
   private final boolean adopted;
   private final int port;
   private final String password;
-  private final AtomicReference<Postmaster> postmaster;
+  private volatile long pid;
   private final ScheduledExecutorService supervisor =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("postgres-watch").factory());
@@ -36,8 +33,8 @@ public final class RunningPostgres implements AutoCloseable {
     this.layout = layout;
     this.port = postmaster.port();
     this.password = layout.password();
-    this.postmaster = new AtomicReference<>(postmaster);
-    watch(postmaster);
+    this.pid = postmaster.pid();
+    scheduleCheck(0);
   }
 
   public String url() {
@@ -54,7 +51,7 @@ public final class RunningPostgres implements AutoCloseable {
 
   /** Returns the server's process id, which changes after a restart. */
   public long pid() {
-    return postmaster.get().process().pid();
+    return pid;
   }
 
   /** Returns the database's folder. */
@@ -70,59 +67,46 @@ public final class RunningPostgres implements AutoCloseable {
   }
 
   /** Stops supervising and leaves the server running for the next start to adopt. */
-  public void release() {
+  public synchronized void release() {
     supervisor.shutdownNow();
   }
 
   /** Stops the server gracefully. */
   @Override
   public void close() {
-    supervisor.shutdownNow();
-    try {
-      var program = layout.program("pg_ctl");
-      String timeout = "--timeout=" + STOP_TIMEOUT.toSeconds();
-      String data = "--pgdata=" + layout.cluster();
-      Duration maxWait = STOP_TIMEOUT.plusSeconds(5);
-      layout.account().run(maxWait, program, "stop", "--wait", "--mode=fast", timeout, data);
-    } catch (IOException e) {
-      log.warn("The embedded database did not stop gracefully: {}", e.getMessage());
-    }
+    release();
+    EmbeddedPostgres.stop(layout);
   }
 
-  private void watch(Postmaster server) {
-    var _ = server.process().onExit().thenRun(() -> scheduleRestart(server, 0));
-  }
-
-  private void scheduleRestart(Postmaster dead, int attempt) {
-    if (supervisor.isShutdown()) {
-      return;
-    }
-    if (attempt == 0) {
-      log.warn(
-          "The embedded database (pid {}) has died and is being restarted.", dead.process().pid());
-    }
-    long pause = Math.min(MAX_RESTART_DELAY.toMillis(), 200L << Math.min(attempt, 5));
-    long jittered = attempt == 0 ? 0 : pause / 2 + ThreadLocalRandom.current().nextLong(pause);
-    try {
-      var _ = supervisor.schedule(() -> restart(dead, attempt), jittered, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException e) {
-      log.debug("The embedded database is no longer supervised.", e);
-    }
+  private void scheduleCheck(int failures) {
+    long pause =
+        Math.min(MAX_RESTART_DELAY.toMillis(), CHECK_INTERVAL.toMillis() << Math.min(failures, 5));
+    var _ = supervisor.schedule(() -> check(failures), pause, TimeUnit.MILLISECONDS);
   }
 
   /**
-   * Retries for as long as the gateway needs the database, because child processes of the dead
-   * server may linger.
+   * Restarts the server if its port is free, which shows its death even if no process collects the
+   * zombie. Retries for as long as the gateway needs the database, because child processes of the
+   * dead server may linger.
    */
-  private void restart(Postmaster dead, int attempt) {
+  private synchronized void check(int failures) {
+    if (supervisor.isShutdown()) {
+      return;
+    }
+    if (failures == 0) {
+      if (!PostgresLayout.isFree(port)) {
+        scheduleCheck(0);
+        return;
+      }
+      log.warn("The embedded database (pid {}) has died and is being restarted.", pid);
+    }
     try {
-      Postmaster restarted = EmbeddedPostgres.launch(layout, port);
-      postmaster.set(restarted);
-      log.info("The embedded database is running again with pid {}.", restarted.process().pid());
-      watch(restarted);
+      pid = EmbeddedPostgres.restart(layout, port).pid();
+      log.info("The embedded database is running again with pid {}.", pid);
+      scheduleCheck(0);
     } catch (IOException e) {
       log.warn("The embedded database does not start yet: {}", e.getMessage());
-      scheduleRestart(dead, attempt + 1);
+      scheduleCheck(failures + 1);
     }
   }
 }

@@ -2,9 +2,12 @@ package io.signalbox.boot.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -15,7 +18,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +26,8 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class EmbeddedPostgresTest {
+  private static final Duration POLL = Duration.ofMillis(50);
+
   private Path data = Path.of("unset");
 
   @BeforeEach
@@ -76,19 +80,113 @@ class EmbeddedPostgresTest {
   }
 
   @Test
-  @Tag("long")
   void startsAServerAgainThatWasKilled() throws Exception {
-    try (RunningPostgres running = EmbeddedPostgres.start(data)) {
-      ask(running, "create table kept as select 42 as answer");
-      long killed = running.pid();
-      ProcessHandle.of(killed).orElseThrow().destroyForcibly();
-      Instant deadline = Instant.now().plus(Duration.ofSeconds(30));
-      while (running.pid() == killed && Instant.now().isBefore(deadline)) {
-        RetryPause.of(Duration.ofMillis(50));
+    KilledServer.main(new String[] {data.toString()});
+  }
+
+  @Test
+  void restartsTheServerAsTheFirstProcessOfAnUnprivilegedContainer() throws Exception {
+    String container =
+        "unshare --pid --fork --kill-child --mount-proc"
+            + " setpriv --bounding-set=-sys_ptrace,-sys_admin,-net_admin --inh-caps=-all \"$@\"";
+    assumeTrue(
+        new ProcessBuilder("sh", "-c", container, "sh", "true").start().waitFor() == 0,
+        "This test needs the right to create a process namespace (CAP_SYS_ADMIN).");
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String classPath = System.getProperty("java.class.path");
+    String main = KilledServer.class.getName();
+    Process first =
+        new ProcessBuilder(
+                "sh", "-c", container, "sh", java, "-cp", classPath, main, data.toString())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(first.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(first.waitFor()).as(output).isZero();
+  }
+
+  /** Kills a supervised server, and fails unless it comes back with its data. */
+  static final class KilledServer {
+    public static void main(String[] arguments) throws Exception {
+      try (RunningPostgres running = EmbeddedPostgres.start(Path.of(arguments[0]))) {
+        ask(running, "create table kept as select 42 as answer");
+        long killed = running.pid();
+        ProcessHandle.of(killed).orElseThrow().destroyForcibly();
+        Blocking.pollUntil(Duration.ofMinutes(2), POLL, () -> running.pid() != killed);
+        assertThat(running.pid()).isNotEqualTo(killed);
+        assertThat(ask(running, "select answer from kept")).isEqualTo("42");
       }
-      assertThat(running.pid()).isNotEqualTo(killed);
-      assertThat(ask(running, "select answer from kept")).isEqualTo("42");
     }
+  }
+
+  /** A restarted container hands out the same process ids again. */
+  @Test
+  void aProcessWithTheIdOfADeadServerIsNeitherAdoptedNorStopped() throws Exception {
+    PostgresLayout layout = PostgresLayout.of(data, Map.of());
+    Path pidFile = Postmaster.pidFile(layout.folder());
+    String stale;
+    try (RunningPostgres _ = EmbeddedPostgres.start(data)) {
+      stale = Files.readString(pidFile);
+    }
+    try (RunningPostgres other = EmbeddedPostgres.start(data.resolve("other"))) {
+      other.release();
+      Files.writeString(pidFile, stale.replaceFirst("\\d+", Long.toString(other.pid())));
+      layout.account().takeOwnership(pidFile);
+
+      assertThat(EmbeddedPostgres.find(data)).isEmpty();
+      assertThat(EmbeddedPostgres.isRunningIn(data)).isFalse();
+      EmbeddedPostgres.stop(layout);
+      try (RunningPostgres running = EmbeddedPostgres.start(data)) {
+        assertThat(running.wasAdopted()).isFalse();
+        assertThat(ask(running, "select 1")).isEqualTo("1");
+      }
+      assertThat(ask(other, "select 1")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void aServerBelongsToItsFolderAfterAMoveAndNotToACopyInItsOldPlace() throws Exception {
+    Path original = data.resolve("original");
+    Path moved = data.resolve("moved");
+    RunningPostgres first = EmbeddedPostgres.start(original);
+    first.release();
+    Files.move(original, moved);
+    try (RunningPostgres adopted = EmbeddedPostgres.start(moved)) {
+      assertThat(adopted.pid()).isEqualTo(first.pid());
+      // The exit code is ignored, because a temporary file of the server may vanish meanwhile.
+      new ProcessBuilder("cp", "-pR", moved.toString(), original.toString()).start().waitFor();
+      assertThat(original.resolve("pg/data/postmaster.pid")).exists();
+
+      assertThat(EmbeddedPostgres.find(original)).isEmpty();
+      try (RunningPostgres second = EmbeddedPostgres.start(original)) {
+        assertThat(second.url()).isNotEqualTo(adopted.url());
+      }
+      assertThat(EmbeddedPostgres.isRunningIn(moved)).isTrue();
+    }
+  }
+
+  @Test
+  void aServerThatRefusesThePasswordKeepsItsFolder() throws Exception {
+    try (RunningPostgres running = EmbeddedPostgres.start(data)) {
+      Files.writeString(data.resolve("pg/password"), "another");
+
+      assertThatThrownBy(() -> EmbeddedPostgres.restart(PostgresLayout.of(data, Map.of()), 1))
+          .hasMessageContaining("\"postmaster.pid\" already exists");
+      assertThat(ask(running, "select 1")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void rootWorksOnAnotherUsersDatabaseAsThatUser() throws Exception {
+    int owner = (int) Files.getAttribute(data, "unix:uid");
+    if (owner == 0) {
+      owner = 10001;
+      Files.setAttribute(data, "unix:uid", owner);
+    }
+    var root = new PostgresAccount(PostgresAccount.UNPRIVILEGED_UID);
+
+    assertThat(root.forFolder(data).uid()).isEqualTo(owner);
+    assertThat(root.forFolder(data.resolve("new"))).isEqualTo(root);
+    assertThat(new PostgresAccount(-1).forFolder(data).isSeparateUser()).isFalse();
   }
 
   @Test

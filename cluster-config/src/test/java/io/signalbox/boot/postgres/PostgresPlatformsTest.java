@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.signalbox.protocol.support.platform.Platform;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,34 +44,5 @@ class PostgresPlatformsTest {
         .hasMessageContaining("without sudo");
     assertThatThrownBy(() -> PostgresAccount.select(Platform.of("Windows 11", "amd64"), false))
         .hasMessageContainingAll("--db-url", "WSL");
-  }
-
-  @Test
-  void onMacOsThePidFileIdentifiesTheServer(@TempDir Path cluster, @TempDir Path other)
-      throws IOException {
-    Path program = Files.copy(Path.of("/bin/cat"), other.resolve("postgres"));
-    Process server = new ProcessBuilder(program.toString()).start();
-    try {
-      Instant started = server.info().startInstant().orElseThrow();
-
-      assertThat(isFound(cluster, server.pid(), cluster, started)).isTrue();
-      assertThat(isFound(cluster, server.pid(), other, started)).as("a copied folder").isFalse();
-      assertThat(isFound(cluster, server.pid(), cluster, started.minusSeconds(60)))
-          .as("a reused process id")
-          .isFalse();
-      assertThat(isFound(cluster, ProcessHandle.current().pid(), cluster, started))
-          .as("another program")
-          .isFalse();
-    } finally {
-      server.destroyForcibly();
-    }
-  }
-
-  private static boolean isFound(Path cluster, long pid, Path folder, Instant started)
-      throws IOException {
-    Files.writeString(
-        cluster.resolve("postmaster.pid"),
-        "%d\n%s\n%d\n20000\n".formatted(pid, folder, started.getEpochSecond()));
-    return Postmaster.find(cluster, Platform.MACOS_AARCH64).isPresent();
   }
 }
