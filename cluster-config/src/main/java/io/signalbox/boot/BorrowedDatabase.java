@@ -10,30 +10,41 @@ import java.util.Optional;
 /**
  * A data folder's embedded database, opened for one command.
  *
- * @param started the server, if it was started for the command and stops with it
+ * @param release stops the server and unlocks the folder, if the command has started the server
  */
-record BorrowedDatabase(DatabaseAddress address, Optional<RunningPostgres> started)
-    implements AutoCloseable {
+record BorrowedDatabase(DatabaseAddress address, Runnable release) implements AutoCloseable {
   static BorrowedDatabase open(Path data) throws IOException {
     Optional<EmbeddedPostgres.ConnectionInfo> running = EmbeddedPostgres.find(data);
     if (running.isPresent()) {
       EmbeddedPostgres.ConnectionInfo it = running.get();
       var address = new DatabaseAddress(it.url(), it.user(), it.password());
-      return new BorrowedDatabase(address, Optional.empty());
+      return new BorrowedDatabase(address, () -> {});
     }
     // A server in another container cannot be seen, and a second one would corrupt its files.
-    if (DataFolderLock.isHeld(data, 1)) {
-      throw new IOException(
-          "A gateway uses the folder %s, but its database cannot be reached from here. Run this command in the gateway's own container or on its machine, once the gateway is ready."
-              .formatted(data));
+    DataFolderLock lock =
+        DataFolderLock.tryAcquire(data, 1)
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "A gateway or another command uses the folder %s, but its database cannot be reached from here. Run this command in the gateway's own container or on its machine, once the gateway is ready."
+                            .formatted(data)));
+    try {
+      RunningPostgres server = EmbeddedPostgres.start(data);
+      var address = new DatabaseAddress(server.url(), server.user(), server.password());
+      return new BorrowedDatabase(
+          address,
+          () -> {
+            server.close();
+            lock.close();
+          });
+    } catch (IOException e) {
+      lock.close();
+      throw e;
     }
-    RunningPostgres server = EmbeddedPostgres.start(data);
-    var address = new DatabaseAddress(server.url(), server.user(), server.password());
-    return new BorrowedDatabase(address, Optional.of(server));
   }
 
   @Override
   public void close() {
-    started.ifPresent(RunningPostgres::close);
+    release.run();
   }
 }

@@ -5,48 +5,37 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 
 /** A node's lock on its data folder, which is held for the life of the process. */
 record DataFolderLock(FileLock lock) implements AutoCloseable {
   /** Acquires the lock. Fails if another process holds it for the same node index. */
   static DataFolderLock acquire(Path data, int node) throws IOException {
+    return tryAcquire(data, node)
+        .orElseThrow(
+            () ->
+                new IOException(
+                    "Another gateway runs on the data folder %s, or a command is reading its database. Give this one its own folder with --data."
+                        .formatted(data)));
+  }
+
+  /** Acquires the lock unless a process holds it, in whatever container. */
+  static Optional<DataFolderLock> tryAcquire(Path data, int node) throws IOException {
+    Path file = data.resolve("node-" + node + ".lock");
     FileChannel channel =
-        FileChannel.open(fileOf(data, node), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    FileLock lock;
     try {
-      FileLock lock = channel.tryLock();
-      if (lock != null) {
-        return new DataFolderLock(lock);
-      }
-    } catch (OverlappingFileLockException e) {
-      channel.close();
-      throw new IOException(inUseMessage(data), e);
-    }
-    channel.close();
-    throw new IOException(inUseMessage(data));
-  }
-
-  /** Returns whether that node runs, in whatever container. */
-  static boolean isHeld(Path data, int node) throws IOException {
-    try (FileChannel channel = FileChannel.open(fileOf(data, node), StandardOpenOption.READ)) {
-      return channel.tryLock(0, Long.MAX_VALUE, true) == null;
-    } catch (NoSuchFileException neverStarted) {
-      return false;
+      lock = channel.tryLock();
     } catch (OverlappingFileLockException heldByThisProcess) {
-      return true;
+      lock = null;
     }
-  }
-
-  private static Path fileOf(Path data, int node) {
-    return data.resolve("node-" + node + ".lock");
-  }
-
-  private static String inUseMessage(Path data) {
-    return "Another gateway runs on the data folder "
-        + data
-        + ". Give this one its own folder with --data.";
+    if (lock == null) {
+      channel.close();
+    }
+    return Optional.ofNullable(lock).map(DataFolderLock::new);
   }
 
   @Override

@@ -107,11 +107,12 @@ class BootTest {
       assertThatThrownBy(() -> BorrowedDatabase.open(data).close())
           .hasMessageContaining("in the gateway's own container");
     }
-    try (BorrowedDatabase first = BorrowedDatabase.open(data);
-        DataFolderLock _ = DataFolderLock.acquire(data, 1)) {
+    try (BorrowedDatabase first = BorrowedDatabase.open(data)) {
+      assertThat(DataFolderLock.tryAcquire(data, 1)).as("a gateway's lock").isEmpty();
       BorrowedDatabase.open(data).close();
       assertThat(EmbeddedPostgres.find(data).orElseThrow().url()).isEqualTo(first.address().url());
     }
+    DataFolderLock.acquire(data, 1).close();
     assertThat(EmbeddedPostgres.find(data)).isEmpty();
   }
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 record DemoWorkspace(Path directory) {
   private static final Duration STOP_POLL = Duration.ofMillis(100);
-  private static final int MAX_STOP_POLLS = 300;
+  private static final int MAX_STOP_POLLS = 100;
 
   static DemoWorkspace create() throws CliException {
     try {

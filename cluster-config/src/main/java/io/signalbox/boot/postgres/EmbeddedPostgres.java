@@ -160,7 +160,7 @@ public final class EmbeddedPostgres {
     }
     return switch (named.get().probe()) {
       case READY -> named;
-      case BUSY -> throw new IOException("The running database does not accept connections.");
+      case UNCONFIRMED -> throw new IOException("The running database is not ready.");
       // PostgreSQL would mistake a zombie, or any process that has the same id, for the old
       // server. Its shared memory still keeps it from starting beside remaining backends.
       case GONE -> {
@@ -168,7 +168,7 @@ public final class EmbeddedPostgres {
         yield Optional.empty();
       }
       // The pid file stays, so PostgreSQL refuses to start if its process exists.
-      case UNKNOWN -> Optional.empty();
+      case FOREIGN -> Optional.empty();
     };
   }
 
@@ -176,7 +176,11 @@ public final class EmbeddedPostgres {
   static void stop(PostgresLayout layout) {
     try {
       Optional<Postmaster> named = Postmaster.read(layout.folder());
-      if (named.isPresent() && named.get().probe() != State.GONE) {
+      State state = named.isPresent() ? named.get().probe() : State.GONE;
+      if (state == State.FOREIGN) {
+        throw new IOException("The server on its port does not accept its password.");
+      }
+      if (state != State.GONE) {
         var program = layout.program("pg_ctl");
         String timeout = "--timeout=" + STOP_TIMEOUT.toSeconds();
         String data = "--pgdata=" + layout.cluster();

@@ -3,7 +3,7 @@ package io.signalbox.boot.postgres;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.support.platform.Platform;
 import java.io.IOException;
-import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -40,10 +40,14 @@ record PostgresLayout(
   static PostgresLayout of(Path data, Map<String, String> settings) throws IOException {
     Path real = DataFolders.createTraversable(data).toRealPath();
     Platform platform = Platform.current();
-    PostgresAccount account = PostgresAccount.current(platform).forFolder(real.resolve("pg"));
+    PostgresAccount account = PostgresAccount.current(platform);
+    Path relocated = SYSTEM_DATA.resolve(digest(real.toString()));
+    if (!Files.exists(relocated.resolve("pg"))) {
+      account = account.forFolder(real.resolve("pg"));
+    }
     Path base = real;
     if (account.isSeparateUser() && !DataFolders.isTraversable(real, account.uid())) {
-      base = SYSTEM_DATA.resolve(digest(real.toString()));
+      base = relocated;
       Files.createDirectories(base);
       log.info(
           "User {} cannot reach {}, so its database is stored in {}.", account.uid(), real, base);
@@ -107,7 +111,7 @@ record PostgresLayout(
   static boolean isFree(int port) {
     try (ServerSocket probe = new ServerSocket()) {
       probe.setReuseAddress(true);
-      probe.bind(new java.net.InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1);
+      probe.bind(new InetSocketAddress("127.0.0.1", port), 1);
       return true;
     } catch (IOException e) {
       log.trace("Port {} cannot be bound.", port, e);

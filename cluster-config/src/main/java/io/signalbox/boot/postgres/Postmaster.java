@@ -6,10 +6,12 @@ import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,12 +29,12 @@ record Postmaster(Path folder, long pid, int port) {
   enum State {
     /** The server runs in this folder and accepts connections. */
     READY,
-    /** A server is starting, stopping or full, and may be the one of this folder. */
-    BUSY,
+    /** PostgreSQL listens, but cannot show its folder now, for example because it is starting. */
+    UNCONFIRMED,
     /** Nothing listens, or the server runs in the folder of which this one is a copy. */
     GONE,
     /** Something listens, but it does not answer or does not know the folder's password. */
-    UNKNOWN
+    FOREIGN
   }
 
   /** Reads the folder's pid file, if it has a complete one. */
@@ -53,18 +55,35 @@ record Postmaster(Path folder, long pid, int port) {
 
   /**
    * Connects to the server. A copy of a folder has the same port and password as its original, and
-   * a path may have been moved or mounted elsewhere. The server is therefore asked for a file that
-   * exists only in this folder.
+   * a path may have been moved or mounted elsewhere. The server must therefore read a random value
+   * from a file that only this folder has.
    */
   State probe() throws IOException {
     String password = Files.readString(folder.resolve("password")).strip();
     try (Connection connection = EmbeddedPostgres.connect(port, password)) {
-      Path marker = Files.createTempFile(folder, "probe-", "");
+      String value = UUID.randomUUID().toString();
+      // The folder is private, so the file can be readable for the server's user.
+      Path marker = folder.resolve("data/probe-" + UUID.randomUUID());
       try {
-        String sql = "select from pg_stat_file(?, true) where size is not null";
-        return Sql.exists(connection, sql, "../" + marker.getFileName()) ? State.READY : State.GONE;
+        Files.writeString(marker, value);
+        Files.setPosixFilePermissions(marker, PosixFilePermissions.fromString("rw-r--r--"));
+        String sql = "select pg_read_file(?, true) as content";
+        Optional<String> read =
+            Sql.single(
+                connection,
+                sql,
+                row -> Sql.optionalText(row, "content"),
+                marker.getFileName().toString());
+        return read.equals(Optional.of(value)) ? State.READY : State.GONE;
+      } catch (IOException e) {
+        log.warn(
+            "The server on port {} cannot be identified, because {} cannot be written.",
+            port,
+            marker,
+            e);
+        return State.UNCONFIRMED;
       } finally {
-        Files.delete(marker);
+        Files.deleteIfExists(marker);
       }
     } catch (SQLException e) {
       log.debug("The server of {} does not answer on port {}.", folder, port, e);
@@ -72,7 +91,9 @@ record Postmaster(Path folder, long pid, int port) {
         return State.GONE;
       }
       // These classes of SQL states are "insufficient resources" and "operator intervention".
-      return String.valueOf(e.getSQLState()).matches("5[37]...") ? State.BUSY : State.UNKNOWN;
+      return String.valueOf(e.getSQLState()).matches("5[37]...")
+          ? State.UNCONFIRMED
+          : State.FOREIGN;
     }
   }
 }

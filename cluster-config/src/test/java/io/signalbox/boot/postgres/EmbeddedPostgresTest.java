@@ -19,6 +19,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -171,8 +172,47 @@ class EmbeddedPostgresTest {
 
       assertThatThrownBy(() -> EmbeddedPostgres.restart(PostgresLayout.of(data, Map.of()), 1))
           .hasMessageContaining("\"postmaster.pid\" already exists");
+      Files.writeString(data.resolve("pg/password"), running.password());
       assertThat(ask(running, "select 1")).isEqualTo("1");
     }
+  }
+
+  @Test
+  void aServerWithoutFreeConnectionsIsNeitherReplacedNorTakenForDead() throws Exception {
+    var settings = Map.of("max_connections", "1", "superuser_reserved_connections", "0");
+    try (RunningPostgres running = EmbeddedPostgres.start(data, settings)) {
+      Callable<Connection> connect =
+          () -> DriverManager.getConnection(running.url(), running.user(), running.password());
+      try (Connection only = retry(connect)) {
+        assertThat(EmbeddedPostgres.isRunningIn(data)).isTrue();
+        assertThatThrownBy(() -> EmbeddedPostgres.restart(PostgresLayout.of(data, Map.of()), 1))
+            .hasMessageContaining("is not ready");
+        assertThat(only.isValid(10)).isTrue();
+      }
+    }
+  }
+
+  /** The server frees the slot of a closed connection a moment later. */
+  private static Connection retry(Callable<Connection> connect) throws Exception {
+    for (int attempt = 0; ; attempt++) {
+      try {
+        return connect.call();
+      } catch (SQLException e) {
+        assertThat(attempt).as(e.getMessage()).isLessThan(600);
+        RetryPause.of(POLL);
+      }
+    }
+  }
+
+  @Test
+  void findsAServerWhoseClusterFolderIsALink() throws Exception {
+    EmbeddedPostgres.start(data).close();
+    Path cluster = data.resolve("pg/data");
+    Files.createSymbolicLink(cluster, Files.move(cluster, data.resolve("disk")));
+    try (RunningPostgres running = EmbeddedPostgres.start(data)) {
+      assertThat(EmbeddedPostgres.find(data).orElseThrow().url()).isEqualTo(running.url());
+    }
+    assertThat(cluster.resolve("postmaster.pid")).doesNotExist();
   }
 
   @Test
