@@ -13,7 +13,7 @@ from usage import UsageGraph
 
 HOME = Path(__file__).resolve().parents[2]
 #: The commit whose behaviour this build must keep, and to which an upgrade must be able to return.
-LAST_RELEASE = "9a3c54c17"
+LAST_RELEASE = (HOME / "e2e/release/last-release.txt").read_text().strip()
 #: The attempts that travel with the repository. No stage sees this file.
 SAVED_RECORD = "e2e/release/record.jsonl"
 

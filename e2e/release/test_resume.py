@@ -214,7 +214,7 @@ def test_a_damaged_record_is_refused(project: Project, line: str) -> None:
 
 
 def test_a_freshly_saved_record_does_not_block_the_next_command(project: Project) -> None:
-    scripts = {f"e2e/release/{it.name}": it.read_text() for it in Path(__file__).parent.glob("*.py")}
+    scripts = {f"e2e/release/{it.name}": it.read_text() for it in Path(__file__).parent.glob("*.[pt]*")}
     plan = "\n\ndef plan(commit):\n    return [Stage('a', 'true', reports=())]\n"
     project.commit(scripts | {"e2e/release/stages.py": scripts["e2e/release/stages.py"] + plan})
 

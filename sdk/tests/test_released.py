@@ -20,7 +20,7 @@ from packages import HOME
 
 pytestmark = pytest.mark.long
 
-RELEASE = "9a3c54c17"
+RELEASE = (HOME / "e2e/release/last-release.txt").read_text().strip()
 #: The release's long tests take much longer. `not source` includes them.
 MARKERS = os.environ.get("SIGNALBOX_RELEASED_TESTS", "not long and not source")
 CREWS = {

@@ -1,9 +1,9 @@
 package io.signalbox.bench.partitions;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.bench.LastRelease;
 import io.signalbox.bench.kit.BenchmarkOptions;
 import io.signalbox.protocol.Json;
 import java.io.ByteArrayOutputStream;
@@ -20,25 +20,19 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Timeout(value = 40, unit = TimeUnit.MINUTES)
 class PartitionsJourney {
-  /** Each release sets this to its own commit, so that the next format is rolled back too. */
-  private static final String PREVIOUS_RELEASE = "9a3c54c17";
-
   @Test
   void partitionsKillsAndPausesCauseNoLossOrUnnoticedDuplicate() throws Exception {
     JsonNode report = run("--seconds 180 --callers 4 --seed 7");
     assertThat(report.path("kills").asInt()).isPositive();
   }
 
-  /** The property {@code signalbox.rollback.from} names another commit, or a built checkout. */
+  /**
+   * The property {@code signalbox.rollback.from} names another commit, or a built checkout. If both
+   * builds have the same format level, the request to finalize must succeed and changes nothing.
+   */
   @Test
   void anUpgradeCanBeRolledBackRepeatedAndFinalizedUnderTraffic() throws Exception {
-    String release = System.getProperty("signalbox.rollback.from", PREVIOUS_RELEASE);
-    if (release.equals(PREVIOUS_RELEASE)) {
-      assumeThat(
-              new ProcessBuilder("git", "cat-file", "-e", release + "^{commit}").start().waitFor())
-          .as("the clone contains the commit of the previous release")
-          .isZero();
-    }
+    String release = LastRelease.orProperty("signalbox.rollback.from");
     JsonNode stages =
         run("--rollback --discovery --minutes 0 --callers 4 --seed 7 --from", release)
             .path("faultsByKind");

@@ -1,8 +1,8 @@
 package io.signalbox.bench.rolling;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.signalbox.bench.LastRelease;
 import io.signalbox.bench.kit.BenchmarkOptions;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -10,30 +10,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Replaces three nodes of the previous release with nodes of this build, one at a time and under
- * load, which includes model calls under a budget, and then finalizes the upgrade. The property
- * {@code signalbox.upgrade.from} lists other builds, separated by commas. Each is a commit or the
- * folder of a built checkout.
+ * Replaces three nodes of the last release with nodes of this build, one at a time and under load,
+ * which includes model calls under a budget, and then finalizes the upgrade. That request must also
+ * succeed if both builds have the same format level. The property {@code signalbox.upgrade.from}
+ * lists other builds, separated by commas. Each is a commit or the folder of a built checkout.
  */
 @Tag("long")
 class UpgradeJourney {
-  private static final String LATEST_RELEASE = "9a3c54c17";
-
-  static List<String> releases() {
-    return List.of(System.getProperty("signalbox.upgrade.from", LATEST_RELEASE).split(",", -1));
+  static List<String> releases() throws Exception {
+    return List.of(LastRelease.orProperty("signalbox.upgrade.from").split(",", -1));
   }
 
   @ParameterizedTest
   @MethodSource("releases")
   void noRequestFailsWhileNodesOfTwoVersionsAreOneCluster(String release) throws Exception {
-    if (release.equals(LATEST_RELEASE)) {
-      // A shallow clone or a source archive lacks the commit. A release that was asked for by
-      // name must exist.
-      assumeThat(
-              new ProcessBuilder("git", "cat-file", "-e", release + "^{commit}").start().waitFor())
-          .as("the clone contains the commit of the latest release")
-          .isZero();
-    }
     RollingRestartBenchmark bench = new RollingRestartBenchmark();
     BenchmarkOptions options =
         BenchmarkOptions.parse(

@@ -1,0 +1,28 @@
+package io.signalbox.bench;
+
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Names the release from which this build must upgrade, and to which it must be able to return. */
+public final class LastRelease {
+  private LastRelease() {}
+
+  /**
+   * Returns the value of the property, or else the release's commit. Without the property, the test
+   * is skipped in a shallow clone or a source archive, which lacks that commit.
+   */
+  public static String orProperty(String property) throws IOException, InterruptedException {
+    String chosen = System.getProperty(property);
+    if (chosen != null) {
+      return chosen;
+    }
+    String commit = Files.readString(Path.of("../e2e/release/last-release.txt")).strip();
+    assumeThat(new ProcessBuilder("git", "cat-file", "-e", commit + "^{commit}").start().waitFor())
+        .as("the clone contains the commit of the last release")
+        .isZero();
+    return commit;
+  }
+}
