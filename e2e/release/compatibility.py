@@ -24,9 +24,10 @@ ADAPTERS = {"ChildJvm", "CliSession", "Eventually", "LiveGateway", "LiveNodes", 
 #: Journeys use these classes to build requests, stand-ins and databases. Any other class of the product makes a journey internal.
 TOOLS = {
     *("Blocking", "RetryPause", "Json", "Sha256", "RunIds", "TimeOrderedIds", "BuildInfo", "FormParser"),
-    *("A2a", "Attachment", "ChatFormat", "ErrorCode", "InternalTools", "JobDelivery", "JobRequest", "ModelToolCall", "WebhookSignatures"),
+    *("A2a", "Attachment", "ChatFormat", "ErrorCode", "InternalTools", "WebhookSignatures"),
+    *("JobDelivery", "JobRequest", "ModelToolCall", "PendingCallMarker"),
     *("Certificates", "PemParser", "ReloadingTlsContext", "TlsFiles", "TlsIdentity"),
-    *("DeploymentTools", "NpmPackages", "OptionalPrograms", "Sandbox", "SandboxServer"),
+    *("DeploymentTools", "NpmPackages", "OptionalPrograms", "Sandbox", "SandboxServer", "TestTime"),
     # A release must be able to run on the schema of the next one, so the SQL of its journeys stays valid.
     *("Database", "Sql", "TestDatabase"),
 }
