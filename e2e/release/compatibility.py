@@ -9,6 +9,7 @@ import subprocess
 import sys
 import tarfile
 from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
@@ -32,6 +33,21 @@ TOOLS = {
     *("Database", "Sql", "TestDatabase"),
 }
 IMPORT = re.compile(r"^import (?:static )?io\.signalbox\.(?!journey\.)[a-z0-9.]+\.([A-Z]\w*)", re.MULTILINE)
+
+
+@dataclass(frozen=True)
+class Excuse:
+    """Permits one failure of a test, which a part of its message identifies."""
+
+    expected: str
+    may_pass: bool
+
+    def covers(self, case: Case) -> bool:
+        return case.outcome == "failed" and _one_line(self.expected) in _one_line(case.message)
+
+
+def _one_line(text: str) -> str:
+    return " ".join(text.split())
 
 
 def archive(*paths: str) -> bytes:
@@ -78,29 +94,33 @@ def journey_of(test: str) -> str:
     return re.split("[#$]", test)[0]
 
 
-def parse_excuses(text: str, journeys: Collection[str]) -> dict[str, bool]:
-    """Maps each excused test to whether it must fail. A question mark after its name says that it fails only sometimes."""
+def parse_excuses(text: str, journeys: Collection[str]) -> dict[str, Excuse]:
+    """A question mark after the name of a test says that it fails only sometimes."""
     excused = {}
     for line in text.splitlines():
         if not line.strip() or line.startswith("#"):
             continue
-        if not (match := re.fullmatch(r"([\w$]+#\w+(?:\[\d+\])*)(\?)?: \S.*", line)):
-            raise CheckError(f'A line of {EXCUSES.name} must have the form "Class#method: reason", but one is {line!r}.')
+        if not (match := re.fullmatch(r"([\w$]+#\w+(?:\[\d+\])*)(\?)? `(\S.*?)`: \S.*", line)):
+            raise CheckError(f'A line of {EXCUSES.name} must have the form "Class#method `part of the message`: reason", but one is {line!r}.')
         if journey_of(match[1]) not in journeys:
             raise CheckError(f"{match[1]} belongs to no selected journey. Delete its line from {EXCUSES.name}.")
-        excused[match[1]] = not match[2]
+        if match[1] in excused:
+            raise CheckError(f"{match[1]} has two lines in {EXCUSES.name}. Delete one.")
+        excused[match[1]] = Excuse(match[3], may_pass=bool(match[2]))
     return excused
 
 
-def find_failures(cases: list[Case], excused: Mapping[str, bool], journeys: Collection[str]) -> list[str]:
+def find_failures(cases: list[Case], excused: Mapping[str, Excuse], journeys: Collection[str]) -> list[str]:
     """An excused test still runs, because an excuse that is no longer needed would hide the next break."""
-    broken = {it.name for it in cases if it.outcome == "failed"} - excused.keys()
-    needed = {it.name for it in cases if it.outcome != "passed" or not excused.get(it.name)}
+    failures = []
+    for case in (it for it in cases if it.outcome == "failed"):
+        if not (excuse := excused.get(case.name)):
+            failures.append(f"{case.name} failed. Restore the behaviour, or name the hole or wrong result in {EXCUSES.name}.")
+        elif not excuse.covers(case):
+            failures.append(f"{case.name} is excused only for `{excuse.expected}`, but failed with: {_one_line(case.message)[:500]}")
+    needed = {it.name for it in cases if it.name in excused and (it.outcome != "passed" or excused[it.name].may_pass)}
     stale = {it for it in excused if journey_of(it) in journeys} - needed
-    return [
-        *(f"{it} failed. Restore the behaviour, or name the hole or wrong result in {EXCUSES.name}." for it in sorted(broken)),
-        *(f"{it} is excused, but did not fail. Delete its line from {EXCUSES.name}." for it in sorted(stale)),
-    ]
+    return failures + [f"{it} is excused, but did not fail. Delete its line from {EXCUSES.name}." for it in sorted(stale)]
 
 
 def unpack_release() -> Path:
@@ -171,7 +191,7 @@ def main() -> int:
     cases = run_journeys(module, class_path, journeys)
     failures = find_failures(cases, excused, journeys)
     skipped = [f"{it.name} was skipped." for it in cases if it.outcome == "skipped"]
-    expected = [f"{it.name} failed and is excused." for it in cases if it.outcome == "failed" and it.name in excused]
+    expected = [f"{it.name} failed and is excused." for it in cases if it.name in excused and excused[it.name].covers(it)]
     passed = sum(it.outcome == "passed" and it.name not in excused for it in cases)
     print(*expected, *skipped, *failures, f"{passed} passed, {len(failures)} failed, {len(skipped)} skipped", sep="\n")
     return 1 if failures else EXIT_SKIPPED if skipped else 0

@@ -18,6 +18,8 @@ class Case:
 
     name: str
     outcome: Outcome
+    #: The message of a failure, or the type of an exception that has none.
+    message: str = ""
 
 
 def read_cases(reports: Iterable[Path]) -> list[Case]:
@@ -32,5 +34,6 @@ def read_cases(reports: Iterable[Path]) -> list[Case]:
 
 def _parse(element: ElementTree.Element) -> Case:
     name = element.get("classname", "").rpartition(".")[2] + "#" + re.sub(r"\(.*?\)", "", element.get("id") or element.get("name", ""))
-    tags = {it.tag for it in element}
-    return Case(name, "failed" if tags & {"failure", "error"} else "skipped" if "skipped" in tags else "passed")
+    if failures := [it.get("message") or it.get("type", "") for it in element if it.tag in ("failure", "error")]:
+        return Case(name, "failed", failures[0])
+    return Case(name, "passed" if element.find("skipped") is None else "skipped")

@@ -1,10 +1,11 @@
 """Tests the selection of the last release's journeys, the excuses, and the stages of this repository."""
 
 import subprocess
+from pathlib import Path
 
 import pytest
-from compatibility import find_failures, parse_excuses, select_journeys
-from reports import Case
+from compatibility import find_failures, parse_excuses, released_sources, select_journeys
+from reports import Case, read_cases
 from repository import HOME, LAST_RELEASE, CheckError, Commit
 from stages import DOCS, plan
 
@@ -25,31 +26,50 @@ def test_a_journey_is_internal_if_a_fixture_other_than_an_adapter_is() -> None:
     assert select_journeys(sources) == (["OpenJourney"], {"InnerJourney": "It uses internal classes: RunEntity."})
 
 
-def test_an_excuse_covers_exactly_one_failure() -> None:
-    excused = parse_excuses("# A comment\n\nA$Nested#pays[2]: It paid twice.\nB#asks: It did not ask.", ["A", "B"])
-    assert find_failures([Case("A$Nested#pays[2]", "failed")], excused, ["A"]) == []
-    [failure] = find_failures([Case("A$Nested#pays[1]", "failed"), Case("A$Nested#pays[2]", "failed")], excused, ["A"])
+def test_an_excuse_covers_exactly_one_test() -> None:
+    excused = parse_excuses("# A comment\n\nA$Nested#pays[2] `was: 1`: It paid twice.\nB#asks `was: 202`: It did not ask.", ["A", "B"])
+    first, second = (Case(f"A$Nested#pays[{it}]", "failed", "It was: 1") for it in (1, 2))
+    assert find_failures([second], excused, ["A"]) == []
+    [failure] = find_failures([first, second], excused, ["A"])
     assert failure.startswith("A$Nested#pays[1] failed.")
 
 
-@pytest.mark.parametrize("test", ["A#pays", "A#other"])
-def test_an_excuse_is_stale_if_its_test_passes_or_does_not_exist(test: str) -> None:
-    [failure] = find_failures([Case(test, "passed")], {"A#pays": True}, ["A"])
-    assert failure.startswith("A#pays is excused, but did not fail.")
+@pytest.mark.parametrize("mark", ["", "?"])
+@pytest.mark.parametrize(
+    ("element", "is_excused"),
+    [
+        ('<failure message="&#10;expected: 2&#10; but was: 1"/>', True),
+        ('<failure message="&#10;expected: 2&#10; but was: 0"/>', False),
+        ('<error type="java.util.concurrent.TimeoutException">expected: 2 but was: 1</error>', False),
+    ],
+)
+def test_an_excuse_covers_only_the_failure_that_it_names(tmp_path: Path, mark: str, element: str, is_excused: bool) -> None:
+    (report := tmp_path / "TEST-A.xml").write_text(f'<testsuite><testcase classname="a.A" name="pays()">{element}</testcase></testsuite>')
+    excused = parse_excuses(f"A#pays{mark} `expected: 2 but was: 1`: It paid twice.", ["A"])
+    failures = find_failures(read_cases([report]), excused, ["A"])
+    assert [it.partition(" `")[0] for it in failures] == ([] if is_excused else ["A#pays is excused only for"])
 
 
-def test_a_test_that_fails_only_sometimes_may_pass_but_must_exist() -> None:
-    excused = parse_excuses("A#pays?: It sometimes paid twice.", ["A"])
-    assert find_failures([Case("A#pays", "passed")], excused, ["A"]) == []
-    assert find_failures([Case("A#pays", "failed")], excused, ["A"]) == []
-    [failure] = find_failures([Case("A#other", "passed")], excused, ["A"])
-    assert failure.startswith("A#pays is excused")
+@pytest.mark.parametrize(("mark", "test", "is_stale"), [("", "A#pays", True), ("", "A#other", True), ("?", "A#pays", False), ("?", "A#other", True)])
+def test_an_excused_test_must_exist_and_may_pass_only_with_a_question_mark(mark: str, test: str, is_stale: bool) -> None:
+    failures = find_failures([Case(test, "passed")], parse_excuses(f"A#pays{mark} `was: 1`: It paid twice.", ["A"]), ["A"])
+    assert [it.partition(".")[0] for it in failures] == (["A#pays is excused, but did not fail"] if is_stale else [])
 
 
-@pytest.mark.parametrize("line", ["A#pays", "A#pays: ", "A: All of it.", "A#*: All of it.", "Unknown#pays: It paid twice."])
-def test_an_excuse_needs_one_selected_test_and_a_reason(line: str) -> None:
+@pytest.mark.parametrize(
+    "text",
+    ["A#pays: Why.", "A#pays ``: Why.", "A#pays ` `: Why.", "A#pays `1`: ", "A `1`: Why.", "A#* `1`: Why.", "B#pays `1`: Why.", "A#pays `1`: Why.\n" * 2],
+)
+def test_an_excuse_needs_one_selected_test_a_message_and_a_reason(text: str) -> None:
     with pytest.raises(CheckError):
-        parse_excuses(line, ["A"])
+        parse_excuses(text, ["A"])
+
+
+@needs_release
+def test_most_journeys_of_the_last_release_are_selected() -> None:
+    """A new import in a common fixture would otherwise leave out nearly all of them, unnoticed."""
+    selected, omitted = select_journeys(released_sources())
+    assert len(selected) > 2 * len(omitted), omitted
 
 
 @needs_release
