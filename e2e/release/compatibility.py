@@ -101,7 +101,9 @@ def parse_excuses(text: str, journeys: Collection[str]) -> dict[str, Excuse]:
         if not line.strip() or line.startswith("#"):
             continue
         if not (match := re.fullmatch(r"([\w$]+#\w+(?:\[\d+\])*)(\?)? `(\S.*?)`: \S.*", line)):
-            raise CheckError(f'A line of {EXCUSES.name} must have the form "Class#method `part of the message`: reason", but one is {line!r}.')
+            raise CheckError(
+                f'A line of {EXCUSES.name} must have the form "Class#method `part of the message`: reason", but one is {line!r}.'
+            )
         if journey_of(match[1]) not in journeys:
             raise CheckError(f"{match[1]} belongs to no selected journey. Delete its line from {EXCUSES.name}.")
         if match[1] in excused:

@@ -1,4 +1,4 @@
-"""Runs the stages of a release on a copy of the commit HEAD, except those that have already passed with the same inputs."""
+"""Runs the stages of a release on a copy of the commit HEAD, except those that have passed on it or on a recent ancestor."""
 
 import argparse
 import fcntl
@@ -12,14 +12,14 @@ import time
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
 
 import supervisor
-from record import Attempt, StageRecord, read_saved, save
+from record import Attempt, StageRecord, list_ancestors, read_attempts, save
 from reports import EXIT_SKIPPED, Outcome, read_cases
-from repository import HOME, SAVED_RECORD, CheckError, Commit, git
+from repository import HOME, SAVED_RECORD, CheckError, Commit, digest, git
 from stages import Stage, plan
 
 EXIT_PENDING = 3
@@ -72,14 +72,14 @@ def run_stage(root: Path, commit: Commit, record: StageRecord, deadline: float) 
     say(f"  Its output is in {log}.")
     if missing := [it for it in stage.data if not os.path.isdir(os.environ.get(it, ""))]:
         log.write_text(detail := f"These variables must name the folders of their test suites: {_some(missing)}.")
-        return Attempt(started, "skipped", detail, commit.id, 0)
+        return Attempt(stage.name, started, "skipped", detail, commit.id, 0, stage.command)
     environment = {name: value for name, value in os.environ.items() if not WITHHELD.fullmatch(name)}
     environment |= {it: os.path.abspath(os.environ[it]) for it in stage.data}
 
     def execute(command: str) -> int | None:
         return supervisor.run(command, copy, environment, log, min(STAGE_HOURS * 3600, deadline - time.monotonic()))
 
-    commit.check_out(copy, stage.docs)
+    commit.check_out(copy)
     for report in find_reports(copy):
         report.unlink()
     if code := execute("./signalbox _build-tests"):
@@ -90,7 +90,7 @@ def run_stage(root: Path, commit: Commit, record: StageRecord, deadline: float) 
     if code is None and time.monotonic() >= deadline:
         return None
     outcome, detail = judge(stage, code, find_reports(copy))
-    return Attempt(started, outcome, detail.replace(f"{copy}/", ""), commit.id, round(time.monotonic() - begun))
+    return Attempt(stage.name, started, outcome, detail.replace(f"{copy}/", ""), commit.id, round(time.monotonic() - begun), stage.command)
 
 
 @contextmanager
@@ -108,7 +108,7 @@ def resume(root: Path, commit: Commit, records: list[StageRecord], seconds: floa
     deadline = time.monotonic() + seconds
     with locked(root):
         # A stage that keeps failing must not use up the time of those that have never run.
-        remaining = sorted((it for it in records if not it.is_done()), key=lambda it: len(it.attempts()))
+        remaining = sorted((it for it in records if not it.is_done()), key=lambda it: len(it.attempts_on(commit)))
         say(f"Commit {commit.id[:9]} has passed {len(records) - len(remaining)} of {len(records)} stages.")
         for number, record in enumerate(remaining, 1):
             say(f"[{number}/{len(remaining)}] {record.stage.name} started at {time.strftime('%H:%M')}.")
@@ -117,7 +117,7 @@ def resume(root: Path, commit: Commit, records: list[StageRecord], seconds: floa
                 say("The time limit interrupted this stage. The same command starts it again, so the limit must outlast it.")
                 return
             record.add(attempt)
-            say(f"  Its state is {record.state()} after {attempt.seconds} s. {attempt.detail}".rstrip())
+            say(f"  Its state is {record.verdict.state} after {attempt.seconds} s. {attempt.detail}".rstrip())
 
 
 def select(stages: list[Stage], names: list[str]) -> list[Stage]:
@@ -129,28 +129,58 @@ def select(stages: list[Stage], names: list[str]) -> list[Stage]:
     return [it for it in stages if it in selected]
 
 
-def print_states(records: list[StageRecord], *, every: bool) -> None:
+def print_states(commit: Commit, records: list[StageRecord], *, every: bool) -> None:
     for record in records:
-        if every or record.state() not in ("passed", "pending"):
-            print(f"{record.state():8} {record.stage.name}")
-            for attempt in record.attempts():
-                if attempt.detail and record.state() != "passed":
-                    log = record.log(attempt.started)
-                    print(f"{'':8} {attempt.detail}", f"See {log}." if log.exists() else "Its log is not on this machine.")
-    counts: Counter[str] = Counter(it.state() for it in records)
+        verdict = record.verdict
+        if every or verdict.state not in ("passed", "pending"):
+            print(f"{verdict.state:8} {record.stage.name}" + (f" (on {verdict.ancestor.id[:9]})" if verdict.ancestor else ""))
+            if verdict.reason:
+                print(f"{'':8} {verdict.reason}")
+            for attempt in record.attempts_on(verdict.ancestor or commit):
+                if attempt.detail and verdict.state != "passed":
+                    print(f"{'':8} {_describe(record, attempt)}")
+    if every:
+        _print_history(commit, records)
+    counts: Counter[str] = Counter(it.verdict.state for it in records)
     print("Stages: " + ", ".join(f"{counts[it]} {it}" for it in ("passed", "flaky", "failed", "skipped", "pending")))
+
+
+def _print_history(commit: Commit, records: list[StageRecord]) -> None:
+    for record in records:
+        shown = record.attempts_on(record.verdict.ancestor or commit)
+        for attempt in record.attempts:
+            if attempt.outcome == "failed" and attempt not in shown:
+                print(f"On {attempt.commit[:9]}, {attempt.stage} failed. {_describe(record, attempt)}")
+    for entry in list_ancestors(commit, records):
+        print(f"The ancestor {entry['ancestor'][:9]} decides {len(entry['stages'])} of the stages. These commits came later:")
+        for later in entry["laterCommits"]:
+            print(f"  {later['commit'][:9]} {later['subject']}")
+
+
+def _describe(record: StageRecord, attempt: Attempt) -> str:
+    log = record.log(attempt.started)
+    return f"{attempt.detail} " + (f"See {log}." if log.exists() else "Its log is not on this machine.")
 
 
 def print_json(commit: Commit, records: list[StageRecord]) -> None:
     stages = [
-        dict(name=it.stage.name, state=it.state(), command=it.stage.command, inputs=it.inputs, attempts=list(map(asdict, it.attempts())))
+        {
+            "name": it.stage.name,
+            "state": it.verdict.state,
+            "command": it.stage.command,
+            "inputs": digest(commit.content, it.stage.command)[:20],
+            "required": it.stage.required,
+            "ancestor": it.verdict.ancestor and it.verdict.ancestor.id,
+            "reason": it.verdict.reason,
+            "attempts": list(map(asdict, it.attempts)),
+        }
         for it in records
     ]
-    print(json.dumps({"commit": commit.id, "stages": stages}, indent=2))
+    print(json.dumps({"commit": commit.id, "stages": stages, "ancestors": list_ancestors(commit, records)}, indent=2))
 
 
 def exit_code(records: list[StageRecord]) -> int:
-    states = {it.state() for it in records if not it.is_done()}
+    states = {it.verdict.state for it in records if not it.is_done()}
     return 0 if not states else EXIT_PENDING if states == {"pending"} else 1
 
 
@@ -167,12 +197,13 @@ def main() -> int:
         "stages", nargs="*", metavar="STAGE", help="Select a stage, a group such as long, or a pattern such as 'long/Mcp*'."
     )
     parser.add_argument("--list", action="store_true", help="Print the state of each stage, and run none.")
+    parser.add_argument("--fresh", action="store_true", help="Accept no result of an ancestor.")
     parser.add_argument("--time-limit", type=parse_duration, default=math.inf, metavar="TIME", help="Stop after a time such as 45m or 2h.")
     parser.add_argument("--json", action="store_true", help="Print the states and all attempts as JSON.")
     parser.add_argument("--save", action="store_true", help=f"Write the attempts of all stages to {SAVED_RECORD}, and run none.")
     options = parser.parse_intermixed_args()
-    if options.save and (options.stages or options.list or options.json):
-        parser.error("--save always covers all stages, and cannot be combined with a stage, --list or --json.")
+    if options.save and (options.stages or options.list or options.json or options.fresh):
+        parser.error("--save always covers all stages, and cannot be combined with a stage, --list, --json or --fresh.")
     if sys.platform != "linux":
         raise CheckError("The release check needs Linux.")
     if git(HOME, "status", "--porcelain", "e2e/release", "e2e/run-tests", f":!{SAVED_RECORD}*"):
@@ -181,19 +212,19 @@ def main() -> int:
         say("The check covers the commit HEAD, without your uncommitted changes.")
     root = Path(os.environ.get("SIGNALBOX_RELEASE_CHECK") or HOME / "target/release-check").resolve()
     commit = Commit.head(HOME)
-    saved = read_saved(HOME / SAVED_RECORD)
-    records = [StageRecord(root, commit, it, saved) for it in select(list(plan(commit)), options.stages)]
+    attempts = read_attempts(root, HOME)
+    stages = [replace(it, required=it.required or options.fresh) for it in select(list(plan(commit)), options.stages)]
+    records = [StageRecord(root, commit, it, attempts) for it in stages]
     if options.save:
-        print(f"Saved {save(HOME / SAVED_RECORD, records)} of {len(records)} stages in {SAVED_RECORD}. Commit that file.")
-        if outdated := saved.keys() - {(it.stage.name, it.inputs) for it in records}:
-            print(f"Earlier results that were removed because their files, data or JDK differ: {len(outdated)}.")
+        save(commit, records, attempts)
+        print(f"Saved {sum(it.verdict.state != 'pending' for it in records)} of {len(records)} stages in {SAVED_RECORD}. Commit that file.")
         return 0
     if not options.list:
         resume(root, commit, records, options.time_limit)
     if options.json:
         print_json(commit, records)
     else:
-        print_states(records, every=options.list)
+        print_states(commit, records, every=options.list)
     return exit_code(records)
 
 

@@ -1,31 +1,15 @@
 """Lists the stages that a release must pass."""
 
-import re
 import subprocess
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from compatibility import ADAPTERS, SOURCES, TOOLS, released_sources, select_journeys, with_fixtures
-from repository import LAST_RELEASE, Commit
+from changes import Watch, only
+from compatibility import EXCUSES, released_sources, select_journeys
+from repository import LAST_RELEASE_FILE, Commit, digest
 
 TEST = "./signalbox test"
-ALL_DOCS = ("",)
-JOURNEY_DOCS = ("docs/reference/permissions.md", "docs/operations/alerts.md")
-#: The prefixes of the pages that a stage reads. The other pages are absent while it runs.
-DOCS = {
-    "ci/unit": ALL_DOCS,
-    "ci/smoke": JOURNEY_DOCS,
-    "ci/journeys": JOURNEY_DOCS,
-    "ci/sdk": ("sdk/", "README.md", "docs/get-started/durable-agent.md"),
-    "long/sdk/test_readme": ("README.md",),
-    "long/sdk/test_tutorial": ("docs/get-started/durable-agent.md",),
-    "long/GetStartedJourney": ("docs/get-started/", "docs/guides/"),
-    "long/sdk/test_java_examples": ("docs/guides/own-code.md",),
-    "long/two-nodes": JOURNEY_DOCS,
-    "coverage": ALL_DOCS,
-    "archive": ALL_DOCS,
-}
 CONFORMANCE = ("ConformanceKitTest", "ConformanceKitJourney", "JqSuiteTest")
 #: These are tools that print figures for a user's own files.
 MEASUREMENTS = ("CodingAgentsPolicyTest#measure", "RecordedSessionsTest#*")
@@ -33,9 +17,9 @@ JOURNEYS_PER_STAGE = 8
 SEED_STAGES = 2
 #: The compiler needs about 5,000 histories to warm up, so a stage plays many more.
 HISTORIES_PER_STAGE = 25_000
-SIMULATOR = "bench/simulate"
-#: These files belong neither to the product nor to the simulator, although they are inputs of every stage.
-OTHER_TEST_SUPPORT = re.compile(r"(e2e|sdk/tests|http-api/console/journeys|\.github)/.*|(?!bench/).*/src/test/.*|.*\.test\.\w+")
+#: These tests run programs of the last release.
+USE_LAST_RELEASE = ("UpgradeJourney", "test_released")
+RELEASE = Watch("The last release", (LAST_RELEASE_FILE,))
 
 
 @dataclass(frozen=True)
@@ -50,62 +34,64 @@ class Stage:
     data: tuple[str, ...] = ()
     #: Patterns of the tests that are not this stage's to run.
     may_skip: tuple[str, ...] = (*MEASUREMENTS, *(f"{it}#*" for it in CONFORMANCE))
-    #: The test files that the command runs or reads, as names, paths or folders that end in a slash. None stands for all of them.
-    tests: tuple[str, ...] | None = None
-
-    @property
-    def docs(self) -> tuple[str, ...]:
-        return DOCS.get(self.name, ())
+    #: Whether the stage must pass on the released commit itself.
+    required: bool = False
+    #: The stage's own tests. An ancestor's result counts only if they are unchanged.
+    watches: tuple[Watch, ...] = ()
 
 
 def plan(commit: Commit) -> Iterator[Stage]:
     for name in subprocess.check_output([commit.repository / "e2e/run-tests", "--stages"], text=True, timeout=60).split():
-        yield Stage(f"ci/{name}", f"{TEST} --stage {name}")
+        yield Stage(f"ci/{name}", f"{TEST} --stage {name}", required=True)
     reports = tuple(f"TEST-*.{it}.xml" for it in CONFORMANCE)
     suites = ("SIGNALBOX_CTK", "JQ_TESTS")
-    yield Stage("conformance", f"{TEST} {','.join(CONFORMANCE)}", reports, data=suites, may_skip=(), tests=CONFORMANCE)
-    yield from _compatibility(commit)
+    tests = _tests(*(f"{it}.java" for it in CONFORMANCE))
+    yield Stage("conformance", f"{TEST} {','.join(CONFORMANCE)}", reports, data=suites, may_skip=(), watches=tests)
+    yield from compatibility_stages(select_journeys(released_sources())[0])
     yield from simulations(commit)
     yield from _long_tier(commit)
     yield Stage("coverage", f"{TEST} --coverage", reports=("TEST-*.CoverageJourney.xml",))
-    archive = "rm -rf target/distribution && ./signalbox package && deploy/rehearse target/distribution/signalbox-*.tar.gz"
-    yield Stage("archive", archive, reports=())
+    for name, script in (("archive", "deploy/rehearse"), ("image", "deploy/test-image")):
+        command = f"rm -rf target/distribution && ./signalbox package && {script} target/distribution/signalbox-*.tar.gz"
+        yield Stage(name, command, reports=(), required=True)
 
 
-def _compatibility(commit: Commit) -> Iterator[Stage]:
-    sources = released_sources()
-    journeys, _ = select_journeys(sources)
+def _tests(*patterns: str) -> tuple[Watch, ...]:
+    uses_release = any(Path(it).stem in USE_LAST_RELEASE for it in patterns)
+    return Watch("Its test", patterns), *([RELEASE] if uses_release else [])
+
+
+def compatibility_stages(journeys: list[str]) -> Iterator[Stage]:
     for number, start in enumerate(range(0, len(journeys), JOURNEYS_PER_STAGE), 1):
         names = journeys[start : start + JOURNEYS_PER_STAGE]
-        # The release's classes hide the current ones of the same name. Any other class that they name is a current one.
-        released = {f"{SOURCES}/{it}.java": sources[it] for it in with_fixtures(names, sources)}
-        named = {it for path, source in released.items() for it in commit.usage.named_in(path, source)} - released.keys()
-        tests = (*sorted(ADAPTERS | TOOLS | named), "TestWorker", "e2e/release/excused-tests.txt")
-        yield Stage(f"compatibility/{number}", f"{TEST} --compatibility {' '.join(names)}", reports=(), tests=tests)
+        excuses = Watch("One of its excuses", (EXCUSES.name,), only(rf"^(?:{'|'.join(names)})[#$].*"))
+        yield Stage(f"compatibility/{number}", f"{TEST} --compatibility {' '.join(names)}", reports=(), watches=(RELEASE, excuses))
 
 
 def simulations(commit: Commit) -> Iterator[Stage]:
     for path in map(Path, commit.files):
         if path.match("bench/planted-faults/*.patch"):
-            runner = "bench/planted-faults/run"
-            yield Stage(f"planted/{path.stem}", f"{runner} {path.stem}", reports=(), tests=(runner, SIMULATOR, str(path)))
+            yield Stage(f"planted/{path.stem}", f"bench/planted-faults/run {path.stem}", reports=(), watches=_tests(str(path)))
     # New code gets new seeds. The same code gets the same ones, so a second attempt cannot evade a violation.
-    product = {it for it in commit.code if not OTHER_TEST_SUPPORT.fullmatch(it)}
-    first = int(commit.hash_files(product | commit.usage.with_used(commit.usage.find([SIMULATOR])))[:12], 16)
+    code = (entry for path, entry in commit.files.items() if "/src/main/" in path or path.startswith("bench/src/"))
+    first = int(digest(*code)[:12], 16)
     for index in range(SEED_STAGES):
-        command = f"{SIMULATOR} {HISTORIES_PER_STAGE} {first + index * HISTORIES_PER_STAGE}"
-        yield Stage(f"seeds/{index + 1}", command, reports=(), tests=(SIMULATOR,))
+        command = f"bench/simulate {HISTORIES_PER_STAGE} {first + index * HISTORIES_PER_STAGE}"
+        yield Stage(f"seeds/{index + 1}", command, reports=(), required=True)
 
 
 def _long_tier(commit: Commit) -> Iterator[Stage]:
-    options = f"-Dtests.timeout=20m -Dsignalbox.upgrade.from={LAST_RELEASE} -Dsignalbox.rollback.from={LAST_RELEASE}"
     for name in sorted({it.stem for it in commit.containing('@Tag("long")', "*.java")}):
-        yield Stage("rollback" if name == "PartitionsJourney" else f"long/{name}", f"{TEST} --stage long/{name} {options}", tests=(name,))
+        command = f"{TEST} --stage long/{name} -Dtests.timeout=20m"
+        if name == "PartitionsJourney":
+            yield Stage("rollback", command, required=True)
+        else:
+            yield Stage(f"long/{name}", command, watches=_tests(f"{name}.java"))
     for path in commit.containing("pytest.mark.long", "sdk/tests/*.py"):
         command = f"SIGNALBOX_BACKGROUND_CACHE=off sdk/examine target/client-reports -m long -k {path.name}"
-        yield Stage(f"long/sdk/{path.stem}", command, tests=(path.stem,))
+        yield Stage(f"long/sdk/{path.stem}", command, watches=_tests(str(path)))
     # Without a network namespace, the tests with Keycloak end before they write a report.
     reports = "TEST-keycloak.*", "TEST-mcp-sign-in.*"
-    yield Stage("long/console", f"{TEST} --long console", reports, tests=("http-api/console/journeys/",))
+    yield Stage("long/console", f"{TEST} --long console", reports, watches=_tests("http-api/console/journeys/*.test.mjs"))
     split = "-Dtests.excludedTags=long -Dtests.nodes=split -Dsignalbox.cluster.max-message-size=16MiB"
     yield Stage("long/two-nodes", f"{TEST} --long 'io/signalbox/journey/*Journey' {split}")

@@ -4,10 +4,11 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from changes import FORMAT_LEVEL, FOUNDATIONS
 from compatibility import find_failures, parse_excuses, released_sources, select_journeys
 from reports import Case, read_cases
 from repository import HOME, LAST_RELEASE, CheckError, Commit
-from stages import DOCS, plan
+from stages import RELEASE, plan
 
 needs_release = pytest.mark.skipif(
     subprocess.run(["git", "cat-file", "-e", LAST_RELEASE], cwd=HOME, capture_output=True, timeout=60).returncode != 0,
@@ -50,7 +51,9 @@ def test_an_excuse_covers_only_the_failure_that_it_names(tmp_path: Path, mark: s
     assert [it.partition(" `")[0] for it in failures] == ([] if is_excused else ["A#pays is excused only for"])
 
 
-@pytest.mark.parametrize(("mark", "test", "is_stale"), [("", "A#pays", True), ("", "A#other", True), ("?", "A#pays", False), ("?", "A#other", True)])
+@pytest.mark.parametrize(
+    ("mark", "test", "is_stale"), [("", "A#pays", True), ("", "A#other", True), ("?", "A#pays", False), ("?", "A#other", True)]
+)
 def test_an_excused_test_must_exist_and_may_pass_only_with_a_question_mark(mark: str, test: str, is_stale: bool) -> None:
     failures = find_failures([Case(test, "passed")], parse_excuses(f"A#pays{mark} `was: 1`: It paid twice.", ["A"]), ["A"])
     assert [it.partition(".")[0] for it in failures] == (["A#pays is excused, but did not fail"] if is_stale else [])
@@ -58,7 +61,16 @@ def test_an_excused_test_must_exist_and_may_pass_only_with_a_question_mark(mark:
 
 @pytest.mark.parametrize(
     "text",
-    ["A#pays: Why.", "A#pays ``: Why.", "A#pays ` `: Why.", "A#pays `1`: ", "A `1`: Why.", "A#* `1`: Why.", "B#pays `1`: Why.", "A#pays `1`: Why.\n" * 2],
+    [
+        "A#pays: Why.",
+        "A#pays ``: Why.",
+        "A#pays ` `: Why.",
+        "A#pays `1`: ",
+        "A `1`: Why.",
+        "A#* `1`: Why.",
+        "B#pays `1`: Why.",
+        "A#pays `1`: Why.\n" * 2,
+    ],
 )
 def test_an_excuse_needs_one_selected_test_a_message_and_a_reason(text: str) -> None:
     with pytest.raises(CheckError):
@@ -73,32 +85,23 @@ def test_most_journeys_of_the_last_release_are_selected() -> None:
 
 
 @needs_release
-def test_the_plan_has_every_kind_of_stage_and_its_pages_exist() -> None:
-    commit = Commit.head(HOME)
-    names = [it.name for it in plan(commit)]
-    assert len(names) == len(set(names))
-    assert {*DOCS, "conformance", "compatibility/1", "seeds/1", "planted/permission-anybody-approves", "rollback"} <= set(names)
-    for prefix in {it for prefixes in DOCS.values() for it in prefixes}:
-        assert commit.hash((prefix,), None) != commit.hash((), None), prefix
+def test_the_plan_has_every_kind_of_stage_and_requires_five() -> None:
+    stages = list(plan(Commit.head(HOME)))
+    assert len(stages) == len({it.name for it in stages})
+    required, others = ({it.name.partition("/")[0] for it in stages if it.required == value} for value in (True, False))
+    assert required == {"ci", "seeds", "rollback", "archive", "image"}
+    assert others == {"conformance", "compatibility", "planted", "long", "coverage"}
 
 
 @needs_release
-def test_the_stages_of_this_repository_use_their_own_test_files_only() -> None:
-    commit = Commit.head(HOME)
-    usage = commit.usage
-    used = {it.name: usage.shared | usage.with_used(usage.find(it.tests)) for it in plan(commit) if it.tests is not None}
-
-    # This class runs the tests that it finds in its folder.
-    scanner = "long/TransitionsTest"
-    assert {it for it in usage.tests if "/runtime/run/interpreter/" in it} <= used[scanner]
-
-    def groups(name: str) -> set[str]:
-        [path] = usage.find([name])
-        return {stage.partition("/")[0] for stage, paths in used.items() if path in paths and stage != scanner}
-
-    assert groups("SimulationCampaign") == {"planted", "seeds"}
-    assert groups("e2e/release/excused-tests.txt") == {"compatibility"}
-    assert groups("http-api/console/journeys/setup.test.mjs") == {"long"}
-    assert groups("e2e/release/test_resume.py") == set()
-    assert "compatibility" in groups("LiveGateway") and "seeds" not in groups("LiveGateway")
-    assert usage.find(["TestWorker", "ScaledTimeoutInterceptor"]) <= usage.shared
+def test_every_watched_file_exists() -> None:
+    """After a file or a constant is renamed, its changes would otherwise go unnoticed."""
+    commit, watches = Commit.head(HOME), {it.name: it.watches for it in plan(Commit.head(HOME))}
+    assert {name for name, own in watches.items() if RELEASE in own and "long/" in name} == {
+        "long/UpgradeJourney",
+        "long/sdk/test_released",
+    }
+    for watch in (*FOUNDATIONS, RELEASE, *watches["conformance"], *watches["long/console"], *watches["long/UpgradeJourney"]):
+        assert any(watch.part(commit.read(it)) for it in commit.files if watch.covers(it)), watch
+    [levels] = (FORMAT_LEVEL.part(commit.read(it)) for it in commit.files if FORMAT_LEVEL.covers(it))
+    assert len(levels.splitlines()) == 2
