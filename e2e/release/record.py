@@ -102,12 +102,15 @@ class StageRecord:
 
     def _find_objection(self, passed: Attempt) -> str:
         ancestor, name = self._commit_of(passed), passed.commit[:9]
-        if time.time() - ancestor.time() > WEEK:
+        # A commit's date may be wrong, but it existed when the stage started.
+        committed = min(ancestor.time(), passed.started / 1e6)
+        if time.time() - committed > WEEK:
             return f"It passed on {name}, which is more than a week old."
         later = self._commit.commits_since(ancestor)
-        for it in self.attempts:
+        for it in (it for it in self.attempts if it.outcome == "failed"):
             # A failure outside the history counts too, because its commit may have been amended or rebased.
-            if it.outcome == "failed" and (it.started > passed.started or it.commit in later):
+            may_be_later = it.started / 1e6 > committed and not ancestor.descends_from(self._commit_of(it))
+            if it.started > passed.started or it.commit in later or may_be_later:
                 return f"It passed on {name}, but failed on {it.commit[:9]}."
         for watch in (*FOUNDATIONS, *self.stage.watches):
             if path := watch.find_change(ancestor, self._commit):

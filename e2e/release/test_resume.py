@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 import supervisor
-from changes import Watch
+from changes import FOUNDATIONS, Watch
 from record import WEEK, StageRecord, read_attempts, save
 from release_check import exit_code, judge, locked, print_states, resume, select
 from repository import HOME, SAVED_RECORD, CheckError, Commit, git
@@ -158,6 +158,23 @@ def test_an_ancestor_counts_for_a_week_and_the_commit_itself_for_ever(
     assert project.states(OTHER) == [state]
 
 
+def test_a_commit_date_in_the_future_does_not_prolong_a_pass(project: Project, monkeypatch: pytest.MonkeyPatch) -> None:
+    later = time.time() + WEEK + 3600
+    monkeypatch.setenv("GIT_COMMITTER_DATE", f"{int(later)} +0000")
+    project.commit({"code": "2"})
+    project.check(OTHER)
+    project.commit({"code": "3"})
+    monkeypatch.setattr(time, "time", lambda: later)
+    assert project.states(OTHER) == ["pending"]
+
+
+@pytest.mark.parametrize("watch", FOUNDATIONS, ids=lambda it: it.patterns[0])
+def test_each_watch_finds_its_subject_in_this_repository(watch: Watch) -> None:
+    """A watch that matches nothing after a renaming would accept every change."""
+    files = (file for pattern in watch.patterns for depth in ("", "*/", "*/*/", "*/src/main/**/") for file in HOME.glob(depth + pattern))
+    assert any(watch.covers(str(it.relative_to(HOME))) and watch.part(it.read_text()) for it in files)
+
+
 def test_a_pass_counts_only_for_descendants_and_for_the_same_command(project: Project) -> None:
     project.commit({"code": "2"})
     project.check(OTHER)
@@ -194,14 +211,28 @@ def test_amending_a_commit_does_not_hide_its_failure(project: Project) -> None:
     assert record.verdict.state == "pending" and record.verdict.reason.endswith(f"but failed on {broken[:9]}.")
 
 
-def test_a_new_pass_on_an_older_commit_does_not_hide_a_failure(project: Project) -> None:
+@pytest.mark.parametrize("is_amended", [False, True])
+def test_a_new_pass_on_an_older_commit_does_not_hide_a_failure(project: Project, is_amended: bool) -> None:
     project.commit({"broken": ""})
     project.check(OTHER)
+    if is_amended:
+        git(project.home, "reset", "--soft", "HEAD~")
     project.commit({"code": "2"})
-    git(project.home, "checkout", "HEAD~2")
+    git(project.home, "checkout", "HEAD~" if is_amended else "HEAD~2")
     assert project.check(OTHER) == ["passed"]
     git(project.home, "checkout", "main")
     assert project.states(OTHER) == ["pending"]
+
+
+def test_a_failure_that_an_amended_commit_repaired_does_not_void_its_pass(project: Project, monkeypatch: pytest.MonkeyPatch) -> None:
+    project.commit({"broken": ""})
+    project.check(OTHER)
+    git(project.home, "reset", "--hard", "HEAD~")
+    monkeypatch.setenv("GIT_COMMITTER_DATE", f"{int(time.time()) + 1} +0000")
+    project.commit({"code": "2"})
+    project.check(OTHER)
+    project.commit({"code": "3"})
+    assert project.states(OTHER) == ["passed"]
 
 
 def test_a_stage_that_was_flaky_on_an_ancestor_stays_flaky(project: Project) -> None:
