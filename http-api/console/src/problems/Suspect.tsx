@@ -47,7 +47,7 @@ export function Suspect({ problem: { suspect, diff } }: { problem: ProblemDetail
         ))
       ) : suspect.kind === 'release' ? (
         <p>
-          Until the upgrade is finalized, <code>signalbox server status</code> lists the definitions that it affects.
+          The manual lists its changes of behaviour in <code>docs/reference/changed-behaviour.md</code>.
         </p>
       ) : (
         <p>The content of this change is not available to you.</p>

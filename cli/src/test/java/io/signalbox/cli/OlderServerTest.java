@@ -3,6 +3,9 @@ package io.signalbox.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.cluster.FormatLevel;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +26,24 @@ class OlderServerTest {
         assertThat(result.err().contains("an older release than this command"))
             .isEqualTo(level < FormatLevel.NEWEST);
       }
+    }
+  }
+
+  @Test
+  void finalizingNeedsAConfirmation() throws Exception {
+    String pending = "{\"level\": 12, \"newestLevel\": 13, \"finalized\": false}";
+    InputStream original = System.in;
+    try (CliHarness cli =
+        new CliHarness()
+            .at(UpgradeCommand.PATH, 200, pending)
+            .at(UpgradeCommand.PATH + "/finalize", 200, "{\"level\": 13}")) {
+      assertThat(cli.run("server", "upgrade").out()).contains("is not finalized");
+      System.setIn(new ByteArrayInputStream("n\n".getBytes(StandardCharsets.UTF_8)));
+      assertThat(cli.run("server", "upgrade", "finalize").err()).contains("was not finalized");
+      assertThat(cli.run("server", "upgrade", "finalize", "--yes").out())
+          .contains("is at format level 13");
+    } finally {
+      System.setIn(original);
     }
   }
 

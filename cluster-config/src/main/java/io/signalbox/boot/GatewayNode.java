@@ -174,8 +174,7 @@ public final class GatewayNode implements AutoCloseable {
       // The configured port may be 0.
       LoggingSetup.nameNode(settings.cluster().host(), system.address().getPort().orElse(0));
       if (settings.cluster().hasContactPoint()) {
-        var discovery = settings.cluster().discovery();
-        ContactPoint.start(system, discovery.port(), discovery.secret());
+        ContactPoint.start(system, settings.cluster().discovery().port());
       }
       var monitor = store.monitor(system);
       var ownDatabase = Optional.of(store.gatewayDatabase());

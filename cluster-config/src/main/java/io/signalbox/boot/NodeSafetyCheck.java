@@ -45,7 +45,7 @@ final class NodeSafetyCheck {
           UnsafeState.of(
               "cluster_unencrypted",
               "The nodes talk without TLS, so anybody who reaches the cluster port can read their traffic and act as a node.",
-              "Finalize the upgrade and stop all nodes. Pods of the chart use TLS when they start again. Give other nodes signalbox.cluster.discovery.secret without seeds or discovery.method, or certificates in signalbox.cluster.tls.",
+              "Stop all nodes. Pods of the chart use TLS when they start again. Give other nodes signalbox.cluster.discovery.secret without seeds or discovery.method, or certificates in signalbox.cluster.tls.",
               List.of()));
     }
     List<String> samples = findSamples("signalbox", config.getValue("signalbox")).sorted().toList();

@@ -5,6 +5,7 @@ import com.google.common.collect.TreeMultimap;
 import com.typesafe.config.Config;
 import io.signalbox.boot.config.ConfigLoader;
 import io.signalbox.boot.database.StoredFormatCheck;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.cluster.UpgradeReport;
 import io.signalbox.protocol.support.net.OutboundNetwork;
 import io.signalbox.protocol.support.net.ProxyBypassList;
@@ -57,7 +58,15 @@ final class UpgradeInspector {
     SetMultimap<UpgradeFinding, String> found = TreeMultimap.create();
     OutboundNetwork network = OutboundNetwork.from(config::getString);
     boolean hasProxy = network.httpProxy().isPresent() || network.httpsProxy().isPresent();
-    boolean isFrom05 = StoredFormatCheck.readLevel(connection) < LEVEL_OF_06;
+    int level = StoredFormatCheck.readLevel(connection);
+    found.putAll(
+        UpgradeFinding.OLDER_NODES_RUNNING, StoredFormatCheck.findOutdatedNodes(connection));
+    if (level < FormatLevel.OLDEST) {
+      found.put(
+          UpgradeFinding.FORMAT_LEVEL_RISES,
+          "format level %d becomes %d".formatted(level, FormatLevel.OLDEST));
+    }
+    boolean isFrom05 = level < LEVEL_OF_06;
     if (StoredFormatCheck.hasColumn(connection, "person", "former_groups")) {
       UpgradeCheck.run(connection, isFrom05, hasProxy, found::put);
     } else {

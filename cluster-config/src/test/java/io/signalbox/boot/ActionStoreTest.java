@@ -16,7 +16,6 @@ import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.action.ActionStore;
 import io.signalbox.runtime.action.McpRequestRecorder;
 import io.signalbox.runtime.action.McpRequestTable;
-import io.signalbox.runtime.action.McpUpgradeBridge;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.policy.condition.ActionHistory.Totals;
 import io.signalbox.runtime.policy.condition.ActionHistory.Window;
@@ -95,28 +94,24 @@ class ActionStoreTest {
   }
 
   @Test
-  void aWaitingMcpRequestIsFoundByBothReleasesUntilItsResultIsReceived() {
+  void anInvitationOfRelease05IsHonouredUntilItsResultIsReceived() {
     var database = DATABASE.database();
     ContentKeyStore keys = ContentKeyStore.disabled();
-    var table = new McpRequestTable(database, keys, new ActionStore(database, keys));
-    var log =
-        new McpUpgradeBridge(
-            new McpRequestRecorder(table, InstantSource.system()), database, () -> false);
-    database.callOrRefuse(
-        it ->
-            Sql.update(
-                it,
-                "insert into owed_answer (tenant, call, run) values ('default', 'key', 'old')"));
-    McpRequestLog.Request repeated = workflowRequest("repeated");
-    McpRequestLog.Request next = workflowRequest("new");
+    String insert =
+        "insert into owed_answer values ('default', 'key', 'old', now()), ('default', 'other', 'expired', now() - interval '31 days')";
+    database.callOrRefuse(it -> Sql.update(it, insert));
+    var table = McpRequestTable.open(database, keys, new ActionStore(database, keys));
+    var log = new McpRequestRecorder(table, InstantSource.system());
+    assertThat(oldInvitations()).containsExactly("old");
 
+    assertThat(log.begin(workflowRequest("lost"), false).map(McpRequestLog.Earlier::run))
+        .contains("old");
+    assertThat(oldInvitations()).isEmpty();
+    McpRequestLog.Request repeated = workflowRequest("repeated");
     assertThat(log.begin(repeated, false).map(McpRequestLog.Earlier::run)).contains("old");
     log.offer(repeated.run(), "old", ActionNews.RESULT);
     log.end(repeated.run(), McpRequestLog.Ending.RECEIVED);
-    assertThat(runsOfPreviousRelease()).isEmpty();
-    assertThat(log.begin(next, false)).isEmpty();
-    log.invite(next, "new");
-    assertThat(runsOfPreviousRelease()).containsExactly("new");
+    assertThat(log.begin(workflowRequest("new"), false)).isEmpty();
   }
 
   private static McpRequestLog.Request workflowRequest(String run) {
@@ -124,7 +119,7 @@ class ActionStoreTest {
         new RunId("default", run), Owner.of("user:ann"), "workflow.shop.refund", "key", true);
   }
 
-  private static List<String> runsOfPreviousRelease() {
+  private static List<String> oldInvitations() {
     return DATABASE
         .database()
         .callOrRefuse(

@@ -1,7 +1,6 @@
 package io.signalbox.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -16,7 +15,6 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.agent.SessionCommand;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.mcp.McpSessionCommand;
@@ -42,13 +40,11 @@ import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.protocol.transport.NodeMessageSerializer;
-import java.nio.BufferOverflowException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -225,23 +221,14 @@ class SerializationTest {
   }
 
   @Test
-  void aLargeMessageFitsTheFrameOfThePreviousReleaseUntilTheUpgradeIsFinalized() throws Exception {
+  void aLargeMessageIsReadWithOrWithoutCompression() throws Exception {
     var system = (ExtendedActorSystem) kit.system().classicSystem();
     var current = new NodeMessageSerializer(system);
     var released = new JacksonCborSerializer(system, "signalbox-message");
     var prose = new RunCommand.Said("k", 0, "word ".repeat(400_000));
     String manifest = released.manifest(prose);
-    byte[] compressed = current.toBinary(prose);
-    assertThat(compressed.length).isLessThan(250_000);
-    assertThat(released.fromBinary(compressed, current.manifest(prose))).isEqualTo(prose);
-    assertThat(current.fromBinary(compressed, manifest)).isEqualTo(prose);
+    assertThat(current.fromBinary(current.toBinary(prose), manifest)).isEqualTo(prose);
     assertThat(current.fromBinary(released.toBinary(prose), manifest)).isEqualTo(prose);
-
-    var noise =
-        new RunCommand.Said("k", 0, new Random(1).longs(50_000).boxed().toList().toString());
-    assertThatThrownBy(() -> current.toBinary(noise)).isInstanceOf(BufferOverflowException.class);
-    FormatLevel.of(kit.system()).raiseTo(9);
-    assertThat(current.fromBinary(current.toBinary(noise), manifest)).isEqualTo(noise);
   }
 
   @Test

@@ -15,13 +15,19 @@ public final class LastRelease {
    * is skipped in a shallow clone or a source archive, which lacks that commit.
    */
   public static String orProperty(String property) throws IOException, InterruptedException {
+    return orProperty(
+        property, Files.readString(Path.of("../e2e/release/last-release.txt")).strip());
+  }
+
+  /** Does the same for the release of another commit. */
+  public static String orProperty(String property, String commit)
+      throws IOException, InterruptedException {
     String chosen = System.getProperty(property);
     if (chosen != null) {
       return chosen;
     }
-    String commit = Files.readString(Path.of("../e2e/release/last-release.txt")).strip();
     assumeThat(new ProcessBuilder("git", "cat-file", "-e", commit + "^{commit}").start().waitFor())
-        .as("the clone contains the commit of the last release")
+        .as("the clone contains the commit of the release")
         .isZero();
     return commit;
   }

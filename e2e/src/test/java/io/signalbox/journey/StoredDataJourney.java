@@ -1,10 +1,16 @@
 package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.bench.LastRelease;
+import io.signalbox.bench.kit.CommitBuilds;
+import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.boot.database.StoredFormatCheck;
+import io.signalbox.extension.ExtensionRegistry;
 import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.testing.TestTime;
 import java.io.InputStream;
@@ -78,11 +84,116 @@ class StoredDataJourney {
     openAndContinue("format-7", 7, data);
   }
 
+  /** The property {@code signalbox.outdated.from} names a built checkout of release 0.6. */
+  @Test
+  @Tag("long")
+  void aGatewayOf06ThatWasNeverFinalizedMustStopAndThenOpens(@TempDir Path data) throws Exception {
+    Path build =
+        CommitBuilds.resolve(LastRelease.orProperty("signalbox.outdated.from", "9a3c54c17"), data);
+    restore("format-8");
+    MODEL.answers(_ -> StubOpenAiModel.says("Done."));
+    try (GatewayProcess old = startRelease(build, data)) {
+      Client client = new Client(old.address(), old.key());
+      client.put("/v1/agents/concierge", "{model: openai/m}").expect(201);
+      client
+          .put(
+              "/v1/guardrails/private",
+              "{agents: [concierge], checks: [{detector: personal, 'on': [input], action: redact}]}")
+          .expect(201);
+      new Crews(client).reply("concierge", "private", "I am ada@shop.example.");
+      client
+          .post("/v1/runs", "{id: late, workflow: {namespace: released, name: approval}}")
+          .expect(201);
+      client.approvalOf("late");
+
+      try (GatewayNode refused = startBeside(data)) {
+        assertThatThrownBy(() -> awaitReady(refused)).hasMessageContaining("Stop all nodes");
+      }
+      assertThat(client.get("/v1/cluster/upgrade").expect(200).json().path("level").asInt())
+          .isEqualTo(8);
+      try (Connection connection = JournalChainReader.open(DATABASE)) {
+        assertThat(StoredFormatCheck.hasColumn(connection, "database_copy", "reason")).isFalse();
+      }
+      old.kill();
+    }
+    try (GatewayNode gateway = startBeside(data)) {
+      awaitReady(gateway);
+      Client client = new Client(gateway.address(), LiveGateway.key(data));
+      waitingRunsComplete(client);
+      theSessionContinues(client);
+      client
+          .keyFor("user:second", "officer")
+          .post("/v1/approvals/" + client.approvalOf("late") + "/decisions", "{decision: approve}")
+          .expect(200);
+      client.completed("late");
+
+      // Release 0.6 stored the first message with its pseudonym, and this one stores the original.
+      new Crews(client).reply("concierge", "private", "Write to ada@shop.example.");
+      assertThat(MODEL.lastPrompt())
+          .doesNotContain("ada@shop.example")
+          .containsPattern("I am (\\[EMAIL_\\w+]).*Write to \\1");
+      assertThatThrownBy(() -> startRelease(build, data).close())
+          .hasMessageContaining("format level 12");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aRunningNodeOf07FollowsTheRaisedLevelAndCanStartAgain(@TempDir Path data) throws Exception {
+    Path build =
+        CommitBuilds.resolve(LastRelease.orProperty("signalbox.rollback.from", "7ab08cebf"), data);
+    restore("format-9");
+    GatewayProcess first = startRelease(build, data);
+    try (first) {
+      Client old = new Client(first.address(), first.key());
+      old.send("DELETE", "/v1/freezes/database-copy", "").expect(204);
+      assertThat(old.get("/v1/cluster/upgrade").expect(200).json().path("level").asInt())
+          .isEqualTo(9);
+      try (GatewayNode gateway = startBeside(data)) {
+        awaitReady(gateway);
+        Client client = new Client(gateway.address(), first.key());
+        assertThat(old.get("/v1/cluster/upgrade").expect(200).json().path("level").asInt())
+            .isEqualTo(12);
+        theSessionContinues(client);
+        first.close();
+
+        try (GatewayProcess second = startRelease(build, data)) {
+          JsonNode members = client.get("/v1/cluster").expect(200).json().path("members");
+          assertThat(members).hasSize(2);
+          assertThat(members.at("/0/roles"))
+              .containsExactlyInAnyOrderElementsOf(members.at("/1/roles"));
+          waitingRunsComplete(new Client(second.address(), second.key()));
+        }
+      }
+    }
+  }
+
+  private static GatewayProcess startRelease(Path build, Path data) throws Exception {
+    Path settings = Files.writeString(data.resolve("release.conf"), MODEL.settings());
+    return GatewayProcess.startEmbedded(
+        GatewayProcess.classPath(build.toString()),
+        data,
+        List.of("-XX:TieredStopAtLevel=1"),
+        "--db-url",
+        LiveGateway.address(DATABASE),
+        "--config",
+        settings.toString());
+  }
+
+  private static GatewayNode startBeside(Path data) throws Exception {
+    return LiveGateway.startNode(
+        2, data, LiveGateway.address(DATABASE), MODEL.settings(), ExtensionRegistry.installed());
+  }
+
+  private static void awaitReady(GatewayNode gateway) throws Exception {
+    gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
+  }
+
   private static void openAndContinue(String dump, int format, Path data) throws Exception {
     restore(dump);
     String settings = MODEL.settings() + "\nsignalbox.runtime.call-log.lost-after = 0s";
     try (GatewayNode gateway = LiveGateway.start(data, LiveGateway.address(DATABASE), settings)) {
-      gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
+      awaitReady(gateway);
       Client client = new Client(gateway.address(), LiveGateway.key(data));
       finishedRunsAreReadable(client);
       // Each dump has a node that did not sign off. Those before 0.5 cannot be told from a move.
@@ -141,9 +252,9 @@ class StoredDataJourney {
         assertThat(events.findValuesAsText("instructions")).hasSize(3).containsOnly("Be terse.");
       }
       assertThat(client.get("/v1/cluster/upgrade").expect(200).json().path("level").asInt())
-          .isEqualTo(Math.max(format, FormatLevel.PREVIOUS));
+          .isEqualTo(Math.max(format, FormatLevel.OLDEST));
       if (dump.equals("release-0.4")) {
-        new FinalizeScenario(client, DATABASE, data).run();
+        new RaisedLevelScenario(client, DATABASE, data).run();
       }
       JsonNode audit = client.get("/v1/audit/verify").expect(200).json();
       assertThat(audit.path("valid").asBoolean()).as(audit.toString()).isTrue();
@@ -155,7 +266,7 @@ class StoredDataJourney {
   void storedWorkBelongsToThePrincipalThatMadeIt(@TempDir Path data) throws Exception {
     restore("format-5-owners");
     try (GatewayNode gateway = LiveGateway.start(data, LiveGateway.address(DATABASE), "")) {
-      gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
+      awaitReady(gateway);
       Client admin = new Client(gateway.address(), LiveGateway.key(data));
       admin.put("/v1/teams/search", "{members: ['user:mate']}").expect(201);
       admin.put("/v1/teams/sales", "{members: ['user:dev']}").expect(201);

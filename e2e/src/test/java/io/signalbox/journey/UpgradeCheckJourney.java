@@ -36,6 +36,9 @@ class UpgradeCheckJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final Path RELEASED = Path.of("src/test/resources/released");
 
+  private static final String RISES_FROM_8 = "format_level_rises: format level 8 becomes 12";
+  private static final String RISES_FROM_9 = "format_level_rises: format level 9 becomes 12";
+
   private static final String PROXY =
       "signalbox.outbound.http-proxy = \"http://me:hidden@127.0.0.1:1\"\n";
   private static final String CHANGED_SETTINGS =
@@ -52,9 +55,11 @@ class UpgradeCheckJourney {
   void anOrdinaryGatewayNeedsNothingUntilItsSettingsChangeTheirMeaning() throws Exception {
     restore("format-8");
 
-    assertThat(check("").expect(0)).contains("No definition, key or setting", "cannot see");
+    assertThat(check("").expect(1))
+        .contains("no way back", "format level 8 becomes 12", "cannot see");
     assertThat(findings(CHANGED_SETTINGS))
         .containsExactly(
+            RISES_FROM_8,
             "proxy_applies_to_commands: HTTP_PROXY is 127.0.0.1:1",
             "guardrail_connect_timeout: signalbox.agents.tools.http.connect-timeout",
             "notification_limit_shared: signalbox.runtime.notifications.max-concurrent",
@@ -64,7 +69,7 @@ class UpgradeCheckJourney {
         signalbox.outbound.no-proxy = gateway.test
         signalbox.runtime.notifications.public-url = "http://gateway.test"
         """;
-    assertThat(findings(PROXY + exempt)).isEmpty();
+    assertThat(findings(PROXY + exempt)).containsExactly(RISES_FROM_8);
     assertThat(findings("signalbox.http.prot = 1"))
         .singleElement()
         .asString()
@@ -72,7 +77,7 @@ class UpgradeCheckJourney {
   }
 
   @Test
-  void theProgramsOf05AreNamedBeforeTheUpgradeAndUntilItIsFinalized() throws Exception {
+  void theProgramsOf05AreNamedBeforeTheUpgrade() throws Exception {
     restore("format-8");
     sql(Files.readString(RELEASED.resolve("programs-0.5.sql")));
     Map<String, String> before = DatabaseDump.everything(DATABASE);
@@ -80,6 +85,7 @@ class UpgradeCheckJourney {
     assertThat(findings(PROXY))
         .containsExactly(
             """
+            format_level_rises: format level 8 becomes 12
             credential_needs_permission: tool 'crm' by user:mia uses 'crm'
             credential_needs_permission: workflow 'shop/export' by service:ci uses 'crm'
             schedule_author_approves: workflow 'shop/delegated' of user:lena
@@ -104,8 +110,6 @@ class UpgradeCheckJourney {
             """
                 .lines()
                 .toArray(String[]::new));
-    String list = check("").expect(1);
-    JsonNode report = Client.yaml(check("", "--json").expect(1));
     assertThat(DatabaseDump.everything(DATABASE)).isEqualTo(before);
 
     sql("delete from mcp_server");
@@ -116,11 +120,10 @@ class UpgradeCheckJourney {
       admin.send("DELETE", "/v1/freezes/database-copy", "").expect(204);
       CliSession cli = CliSession.of(admin, data.resolve("cli"));
 
-      assertThat(cli.run("server", "status").expect(0)).contains(list);
-      assertThat(Client.yaml(cli.run("server", "status", "--json").expect(0)).at("/upgrade/check"))
-          .isEqualTo(report);
+      assertThat(check("").expect(0)).contains("No definition, key or setting");
+      assertThat(admin.get("/v1/cluster/upgrade?check=true").expect(200).json().path("check"))
+          .isEqualTo(Client.yaml(check("", "--json").expect(0)));
       admin.keyFor("user:ada", "admin").get("/v1/cluster/upgrade?check=true").problem(403);
-      assertThat(cli.run("server", "upgrade", "finalize", "--yes").expect(0)).contains(list);
       assertThat(cli.run("server", "status").expect(0)).doesNotContain("Attention");
 
       assertThat(findSuspect(admin, "soon")).isEqualTo("release 0.5");
@@ -130,10 +133,10 @@ class UpgradeCheckJourney {
   }
 
   @Test
-  void anUpgradeFrom06NeedsNoPreparationUnlessADefinitionIsUnreadable() throws Exception {
+  void anUpgradeFrom06OnlyRaisesTheLevelUnlessADefinitionIsUnreadable() throws Exception {
     restore("format-9");
     sql(Files.readString(RELEASED.resolve("programs-0.5.sql")));
-    assertThat(findings(CHANGED_SETTINGS)).isEmpty();
+    assertThat(findings(CHANGED_SETTINGS)).containsExactly(RISES_FROM_9);
 
     sql(
         """
@@ -142,14 +145,26 @@ class UpgradeCheckJourney {
         """);
     assertThat(findings(""))
         .containsExactly(
+            RISES_FROM_9,
             "definition_unreadable: policy 'day'",
             "definition_unreadable: workflow 'shop/notice' in tenant other");
   }
 
   @Test
+  void aRunningNodeOf06IsNamed() throws Exception {
+    restore("format-9");
+    sql("insert into cluster_node (address, newest_level, backend) values ('pooled:1', 9, 0)");
+    sql("update cluster_node set seen_at = now() + interval '1 hour' where address = 'pooled:1'");
+    assertThat(findings("")).containsExactly("older_nodes_running: pooled:1", RISES_FROM_9);
+  }
+
+  @Test
   void aDatabaseThatCannotBeCheckedNeverPasses() throws Exception {
     restore("format-1");
-    assertThat(findings("")).containsExactly("database_too_old: all definitions and keys");
+    assertThat(findings(""))
+        .containsExactly(
+            "format_level_rises: format level 7 becomes 12",
+            "database_too_old: all definitions and keys");
 
     sql("drop schema public cascade; create schema public");
     assertThat(check("").expect(1)).contains("no tables of Signalbox");
@@ -169,7 +184,7 @@ class UpgradeCheckJourney {
       try (RunningPostgres it = EmbeddedPostgres.start(data, Map.of("fsync", "off"));
           Connection connection = DriverManager.getConnection(it.url(), it.user(), it.password());
           Statement statement = connection.createStatement()) {
-        statement.execute(readDump("format-9"));
+        statement.execute(readDump("format-12"));
         run(args).expect(0);
         assertThat(connection.isValid(0)).isTrue();
       }

@@ -41,7 +41,6 @@ import io.signalbox.protocol.access.ClientDocumentSource;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.audit.RefusalQueue;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.freeze.CopyFreeze;
 import java.time.InstantSource;
 import java.util.List;
@@ -172,7 +171,7 @@ final class ApiEndpoints {
     var decisions = new ApprovalDecisionService(modules, AuditTrail.of(system));
     SlackDecisionHandler buttons =
         new SlackDecisionHandler(modules, decisions, dependencies.sharedServices().people());
-    var publisher = new WebhookPublisher(modules.events(), FormatLevel.of(system));
+    var publisher = new WebhookPublisher(modules.events());
     return new SlackInbox(publisher, buttons::handle, dependencies.slack(), clock);
   }
 

@@ -873,7 +873,7 @@ paths:
     put:
       operationId: putHook
       summary: Create or update an inbound webhook
-      description: It applies to the next delivery on every node. A lead may store the hooks named `team-TEAM--NAME` without the permission. Only an administrator may store a Slack hook without teams, because it can decide approvals. It is refused with 409 until an upgrade from 0.5 is finalized.
+      description: It applies to the next delivery on every node. A lead may store the hooks named `team-TEAM--NAME` without the permission. Only an administrator may store a Slack hook without teams, because it can decide approvals.
       tags: [events]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/HookDefinition"}}}}
       responses:
@@ -4183,7 +4183,7 @@ paths:
     put:
       operationId: putReservation
       summary: Reserve a credential for named tools
-      description: The name is that of a secret, a credential in the settings or a data source. All other tools and all workflows lose it at once, and the warnings name them. A lead may reserve the secrets named `team-TEAM--NAME` without the permission. It is refused with 409 until an upgrade from 0.5 is finalized.
+      description: The name is that of a secret, a credential in the settings or a data source. All other tools and all workflows lose it at once, and the warnings name them. A lead may reserve the secrets named `team-TEAM--NAME` without the permission.
       tags: [secrets]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ReservationDefinition"}}}}
       responses:

@@ -452,7 +452,7 @@ public enum ErrorCode {
   MESSAGE_UNDELIVERABLE(
       Category.AVAILABILITY,
       "A request or its result is too large to travel between nodes, or cannot be encoded. The request may have taken effect.",
-      "Use smaller values, finalize the upgrade, or raise `signalbox.cluster.max-message-size`."),
+      "Use smaller values, or raise `signalbox.cluster.max-message-size`."),
   DATABASE_UNAVAILABLE(
       Category.AVAILABILITY,
       "The gateway cannot reach its database.",

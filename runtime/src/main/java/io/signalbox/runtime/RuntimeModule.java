@@ -13,7 +13,6 @@ import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.calllog.CallJournal;
 import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.catalog.Catalog;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.definition.SettingsType;
 import io.signalbox.protocol.event.EventCommand;
@@ -198,15 +197,14 @@ public final class RuntimeModule {
             DryRunExecutor.withBounds(settings.limits()),
             keys,
             secrets,
-            settings.catalogRefresh(),
-            FormatLevel.of(system)::require);
+            settings.catalogRefresh());
     catalog.startRefreshing(system);
     CatalogChangeAnnouncer.start(system, catalog);
     var router = EventRouter.create(database, catalog.definitions(), blobs, settings.events());
     ActorRef<EventCommand> events = spawn(system, router, "events");
     RunDependencies parts =
         new RunDependencies(
-            new RunInterpreter(settings.limits(), secrets, FormatLevel.of(system)::current),
+            new RunInterpreter(settings.limits(), secrets),
             catalog.definitions(),
             catalog.tenantRules(),
             inlineExecutor,

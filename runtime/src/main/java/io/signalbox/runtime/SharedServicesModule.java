@@ -5,7 +5,6 @@ import io.signalbox.protocol.account.ConnectionService;
 import io.signalbox.protocol.account.UserConnectionStore;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.memory.MemoryServices;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops;
@@ -16,7 +15,6 @@ import io.signalbox.runtime.action.ActionCorrector;
 import io.signalbox.runtime.action.ActionStore;
 import io.signalbox.runtime.action.McpRequestRecorder;
 import io.signalbox.runtime.action.McpRequestTable;
-import io.signalbox.runtime.action.McpUpgradeBridge;
 import io.signalbox.runtime.calllog.PostgresCallJournal;
 import io.signalbox.runtime.conversation.ConversationEntity;
 import io.signalbox.runtime.conversation.ConversationService;
@@ -76,11 +74,8 @@ public final class SharedServicesModule {
         "compensated actions",
         new ActionCorrector(database, keys)::applyCompensations,
         "select min(id) from action_reversal_due");
-    var recorder =
-        new McpRequestRecorder(new McpRequestTable(database, keys, actions), NodeClock.SOURCE);
     var mcpRequests =
-        new McpUpgradeBridge(recorder, database, () -> FormatLevel.of(system).atLeast(9));
-    scheduleMaintenance(system, "the MCP requests of release 0.5", mcpRequests::sweep);
+        new McpRequestRecorder(McpRequestTable.open(database, keys, actions), NodeClock.SOURCE);
     SessionJournalReader journals =
         JdbcSessionJournals.create(database, keys, system.executionContext());
     return new SharedAgentServices(

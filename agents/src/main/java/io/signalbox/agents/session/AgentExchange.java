@@ -360,11 +360,6 @@ record AgentExchange(
     return lastAnswer().orElse(null) instanceof ModelAnswer.ToolCalls it ? it.calls() : List.of();
   }
 
-  boolean hasFailed(ModelAnswer.Call call) {
-    return steps(ToolSettled.class)
-        .anyMatch(it -> it.callId().equals(call.id()) && it.outcome() instanceof Outcome.Failed);
-  }
-
   /** Returns every tool call that the model requested, in order. */
   List<ModelAnswer.Call> calls() {
     List<ModelAnswer.Call> calls = new ArrayList<>();

@@ -2,7 +2,6 @@ package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.access.Owner;
@@ -14,24 +13,20 @@ import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionOwners;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.WorkflowError;
-import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.text.conversation.ReasoningMarkup;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * Decides the next step of a session's loop of message, model call, tool calls and reply, without
  * performing it. Once an input is recorded, the rest of the turn follows from the state alone.
- *
- * @param isFinalized whether the upgrade is finalized, so that no node of release 0.4 can serve
  */
-record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
+record SessionDecider(int maxQueue) {
   static final int MAX_PARALLEL_CALLS = 32;
 
   /** The events to store, the effects to perform, and the state after the events, if any. */
@@ -162,37 +157,17 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
     boolean unread =
         exchange.isLastCall()
             && requested.calls().stream().noneMatch(it -> exchange.endsTurn(it.tool()));
-    Outcome refusal =
-        unread
-            ? SessionStepPlanner.failed(
-                    "runtime", 409, "The agent has reached its limit of model calls.")
-                .withCode(ErrorCode.LIMIT_EXCEEDED)
-            : WaitingTurnText.notDone(
-                "An earlier message has requested the same call, and gets its result.");
     List<SessionEvent> events = new ArrayList<>(List.of(replied));
-    for (ModelAnswer.Call call : requested.calls()) {
-      if (unread || (!isFinalized.getAsBoolean() && repeats(state, call))) {
+    if (unread) {
+      Outcome refusal =
+          SessionStepPlanner.failed(
+                  "runtime", 409, "The agent has reached its limit of model calls.")
+              .withCode(ErrorCode.LIMIT_EXCEEDED);
+      for (ModelAnswer.Call call : requested.calls()) {
         events.add(new SessionEvent.ToolSettled(reply.key(), call.id(), refusal));
       }
     }
     return advance(state, at, events.toArray(SessionEvent[]::new));
-  }
-
-  /**
-   * Returns whether another open turn has requested this write. A run of release 0.4 does not check
-   * the record of actions, and relies on the session to stop a repetition.
-   */
-  private static boolean repeats(SessionState state, ModelAnswer.Call call) {
-    AgentExchange turn = state.active().orElseThrow();
-    boolean onlyReads =
-        turn.received().tools().stream()
-            .anyMatch(it -> it.name().equals(call.tool()) && it.risk() == ToolRisk.READ);
-    return (!onlyReads || AgentExchange.sendsMessage(call))
-        && state.started().stream()
-            .filter(other -> !other.key().equals(turn.key()))
-            .flatMap(other -> other.lastCalls().stream().filter(it -> !other.hasFailed(it)))
-            .filter(it -> it.tool().equals(call.tool()))
-            .anyMatch(it -> JsonDigest.of(it.arguments()).equals(JsonDigest.of(call.arguments())));
   }
 
   /** Handles recovery. A model call that was in flight is journalled as repeated. */

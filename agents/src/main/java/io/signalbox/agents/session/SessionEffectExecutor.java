@@ -3,7 +3,6 @@ package io.signalbox.agents.session;
 import io.signalbox.agents.guardrail.Redactor;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.ShownContent;
@@ -110,9 +109,7 @@ record SessionEffectExecutor(
 
   /** The margin covers escapes, and the error of the estimate. */
   private long maxInlineBytes() {
-    return FormatLevel.of(context.getSystem()).atLeast(9)
-        ? Math.min(MAX_INLINE_BYTES, dependencies.maxMessageBytes() / 8)
-        : 0;
+    return Math.min(MAX_INLINE_BYTES, dependencies.maxMessageBytes() / 8);
   }
 
   /**

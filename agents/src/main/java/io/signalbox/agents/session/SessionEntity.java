@@ -13,7 +13,6 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.Outcome;
@@ -130,8 +129,7 @@ public final class SessionEntity
     this.actions = dependencies.services().actions();
     this.id = id;
     this.settings = dependencies.settings();
-    FormatLevel level = FormatLevel.of(context.getSystem());
-    this.decider = new SessionDecider(settings.maxQueue(), () -> level.atLeast(8));
+    this.decider = new SessionDecider(settings.maxQueue());
     this.runs = dependencies.runs();
     this.shard = shard;
     this.cipher =
@@ -141,7 +139,6 @@ public final class SessionEntity
         new SessionJournalWriter(
             cipher,
             new SessionEffectExecutor(context, dependencies, models, new PendingWithdrawals()),
-            level,
             () -> lastSequenceNumber(context));
     this.inputs = new SessionInputHandler(context, dependencies, writer, decider);
     this.recovery =
@@ -428,7 +425,7 @@ public final class SessionEntity
   public SnapshotAdapter<SessionState> snapshotAdapter() {
     return recovery.snapshots(
         emptyState(),
-        state -> cipher.encrypt(state, SNAPSHOTS, FormatLevel.of(context.getSystem()).current()),
+        state -> cipher.encrypt(state, SNAPSHOTS),
         stored -> (SessionState) cipher.decrypt(stored, SNAPSHOTS));
   }
 

@@ -61,11 +61,8 @@ record SessionGuardrails(GuardrailEnforcer guardrails, BlobStore blobs) {
   /**
    * Checks the message, its data and its schemas together. The session keeps the original text,
    * because {@link PromptRedactor} redacts each request. It blocks.
-   *
-   * @param isFinalized false while a node of release 0.6 may serve the session, which would send a
-   *     stored original to the provider
    */
-  CheckedMessage checkInput(SessionId session, Converse message, boolean isFinalized) {
+  CheckedMessage checkInput(SessionId session, Converse message) {
     AppliedGuardrails guards = message.guards().orElseThrow();
     String tenant = message.run().tenant();
     // Large values arrive as blob references and are checked like all others.
@@ -90,15 +87,14 @@ record SessionGuardrails(GuardrailEnforcer guardrails, BlobStore blobs) {
           new RunCommand.Performed(message.key(), message.attempt(), refused, inspection.report());
       return new CheckedMessage(Optional.empty(), Optional.of(answer));
     }
-    JsonNode allowed = isFinalized ? content : inspection.content();
-    JsonNode data = (hasDataOfApplication(message) ? inspection.content() : allowed).path("data");
+    JsonNode data = (hasDataOfApplication(message) ? inspection.content() : content).path("data");
     Optional<RunCommand> noticed =
         inspection.report().map(it -> new RunCommand.Noticed(message.key(), it));
-    if (allowed == content && data.equals(content.path("data"))) {
+    if (data.equals(content.path("data"))) {
       return new CheckedMessage(Optional.of(message), noticed);
     }
-    Optional<JsonNode> files = Optional.ofNullable(allowed.get(Attachment.FIELD));
-    Converse checked = message.withCheckedContent(allowed.path("message").asText(), data, files);
+    Optional<JsonNode> files = Optional.ofNullable(content.get(Attachment.FIELD));
+    Converse checked = message.withCheckedContent(content.path("message").asText(), data, files);
     Converse stored = Blocking.await(blobs.externalize(tenant, checked));
     return new CheckedMessage(Optional.of(stored), noticed);
   }

@@ -12,7 +12,6 @@ import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionOwners;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
@@ -93,13 +92,11 @@ record SessionInputHandler(
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> checkInput(
       SessionId session, SessionCommand.Converse it) {
-    boolean isFinalized = FormatLevel.of(context.getSystem()).atLeast(10);
     writer.executor.offload(
         "check the message " + it.key() + " with its guardrails",
         () ->
             new InputChecked(
-                it,
-                Optional.of(dependencies.sessionGuardrails().checkInput(session, it, isFinalized))),
+                it, Optional.of(dependencies.sessionGuardrails().checkInput(session, it))),
         new InputChecked(it, Optional.empty()));
     return writer.effects.noReply();
   }

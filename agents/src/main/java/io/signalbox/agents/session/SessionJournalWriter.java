@@ -6,7 +6,6 @@ import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.blob.BlobReference;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.support.crypto.EntityEncryption;
 import java.time.Instant;
@@ -26,16 +25,11 @@ final class SessionJournalWriter {
       new EffectFactories<>();
   final SessionEffectExecutor executor;
   private final EntityEncryption cipher;
-  private final FormatLevel level;
   private final LongSupplier lastRow;
   private Optional<SessionState> decided = Optional.empty();
 
   SessionJournalWriter(
-      EntityEncryption cipher,
-      SessionEffectExecutor executor,
-      FormatLevel level,
-      LongSupplier lastRow) {
-    this.level = level;
+      EntityEncryption cipher, SessionEffectExecutor executor, LongSupplier lastRow) {
     this.lastRow = lastRow;
     this.cipher = cipher;
     this.executor = executor;
@@ -64,10 +58,9 @@ final class SessionJournalWriter {
     SessionState after = decision.after().orElseThrow();
     List<JournalRow<SessionEventBatch>> rows = new ArrayList<>();
     for (List<SessionEvent> events : byRow(decision.events())) {
-      SessionEventBatch batch = batch(events, after, now);
-      if (level.atLeast(12)) {
-        batch = after.withDefinitionOnce(batch, lastRow.getAsLong() + rows.size() + 1);
-      }
+      SessionEventBatch batch =
+          after.withDefinitionOnce(
+              batch(events, after, now), lastRow.getAsLong() + rows.size() + 1);
       rows.add(cipher.encrypt(batch, after.digest().isEmpty()));
       after = after.withLastRow(rows.getLast());
     }

@@ -47,7 +47,8 @@ import java.util.stream.Stream;
  * @param paused whether the session starts no further messages
  * @param owner absent before the first message, and after a snapshot of an earlier version
  * @param audience absent in the same cases
- * @param definition the definition to which later messages may refer; absent below format level 12
+ * @param definition the definition to which later messages may refer; absent in rows before format
+ *     12
  * @param inline whether it is certain that no part of the state refers to a blob
  */
 record SessionState(
@@ -197,7 +198,7 @@ record SessionState(
     return copy.build();
   }
 
-  /** Returns what the row with this number stores of a batch at format level 12. */
+  /** Returns what the row with this number stores of a batch. */
   SessionEventBatch withDefinitionOnce(SessionEventBatch batch, long row) {
     Optional<MessageDefinition> given = batch.findDefinition();
     if (given.isEmpty()) {

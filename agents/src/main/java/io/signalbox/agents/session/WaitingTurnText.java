@@ -155,7 +155,7 @@ final class WaitingTurnText {
   }
 
   /** The rule marks the text as the gateway's own, so that taint tracking does not count it. */
-  static Outcome notDone(String detail) {
+  private static Outcome notDone(String detail) {
     var error = WorkflowError.standard("runtime", 202, "Waiting", detail, "").withRule("wait");
     return new Outcome.Failed(WAITING, 202, detail, Optional.empty(), Optional.of(error))
         .withCode(ErrorCode.APPROVAL_PENDING);

@@ -230,7 +230,7 @@ class CompactionPlannerTest {
             new SessionSnapshotSerializer()
                 .fromBinary(stored.getBytes(StandardCharsets.UTF_8), "session-state");
     for (SessionEvent event :
-        new SessionDecider(1, () -> true)
+        new SessionDecider(1)
             .converse(state, converse("k2", AGENT), SessionFixtures.NOW)
             .events()) {
       state = state.after(event, SessionFixtures.NOW);
@@ -304,7 +304,7 @@ class CompactionPlannerTest {
   private int nextLimit(AgentDefinition agent, Instant at) {
     SessionState state = session.state();
     for (SessionEvent it :
-        new SessionDecider(1, () -> true).converse(state, converse("next", agent), at).events()) {
+        new SessionDecider(1).converse(state, converse("next", agent), at).events()) {
       state = state.after(it, at);
     }
     return ContextWindow.limit(state, state.active().orElseThrow());

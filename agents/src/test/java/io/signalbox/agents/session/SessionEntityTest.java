@@ -16,7 +16,6 @@ import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionView;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
@@ -72,19 +71,16 @@ class SessionEntityTest {
   }
 
   @Test
-  void onlyAFinalizedClusterRefersToAnEarlierDefinition() {
+  void aLaterMessageRefersToAnEarlierDefinition() {
     var session = stand.session();
     List<SessionEventBatch> rows = new ArrayList<>();
-    for (int level : List.of(11, 11, 12, 12)) {
-      FormatLevel.of(stand.kit.system()).raiseTo(level);
+    while (rows.size() < 2) {
       var message = converse("k" + rows.size(), scripted("[{'reply':'hi'}]"));
       rows.add(session.runCommand(message).events().getFirst().batch());
       stand.outcome();
     }
-    assertThat(rows)
-        .map(it -> it.findDefinition().isPresent())
-        .containsExactly(true, true, true, false);
-    assertThat(rows).map(it -> it.definedIn().orElse(0L)).containsExactly(0L, 0L, 5L, 5L);
+    assertThat(rows).map(it -> it.findDefinition().isPresent()).containsExactly(true, false);
+    assertThat(rows).map(it -> it.definedIn().orElse(0L)).containsExactly(1L, 1L);
 
     session.runCommand(converse("open", scripted(READS_A_DIFF)));
     run.expectMessageClass(RunCommand.RequestTool.class);

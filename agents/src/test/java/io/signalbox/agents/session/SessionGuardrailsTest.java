@@ -24,7 +24,7 @@ class SessionGuardrailsTest {
   private final SessionGuardrails talk = new SessionGuardrails(TestGuardrails.standard(), blobs);
 
   private SessionGuardrails.CheckedMessage check(SessionCommand.Converse message) {
-    return talk.checkInput(SessionFixtures.SESSION, message, true);
+    return talk.checkInput(SessionFixtures.SESSION, message);
   }
 
   private SessionCommand.Converse large(GuardrailAction action) {
@@ -75,14 +75,9 @@ class SessionGuardrailsTest {
   }
 
   @Test
-  void aMessageIsStoredRedactedOnlyWhileAnEarlierReleaseMayServeItsSession() {
+  void aMessageUnderRedactionIsStoredAsItWasSent() {
     var message = large(GuardrailAction.REDACT);
     assertThat(check(message).message()).containsSame(message);
-    var heard = talk.checkInput(SessionFixtures.SESSION, message, false).message().orElseThrow();
-    assertThat(BlobExternalizer.findReferences(heard)).isNotEmpty();
-    JsonNode data = blobs.resolve("default", heard).toCompletableFuture().join().data();
-    assertThat(data.path("note").asText()).endsWith("]").contains("[CARD_").doesNotContain("4111");
-    assertThat(data.path("n").asInt()).isEqualTo(1);
   }
 
   private SessionCommand.Converse withSchemas(GuardrailAction action, String reply, String finish) {

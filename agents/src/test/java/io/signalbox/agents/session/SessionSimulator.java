@@ -26,19 +26,13 @@ final class SessionSimulator {
   private SessionDecider.Decision last = SessionDecider.Decision.NOTHING;
   private final NoticeOrder notices = new NoticeOrder();
   private Instant now = SessionFixtures.NOW;
-  private boolean isFinalized = true;
 
   SessionSimulator() {
     this(2);
   }
 
   SessionSimulator(int maxQueue) {
-    loop = new SessionDecider(maxQueue, () -> isFinalized);
-  }
-
-  SessionSimulator duringUpgrade() {
-    isFinalized = false;
-    return this;
+    loop = new SessionDecider(maxQueue);
   }
 
   SessionSimulator converse(SessionCommand.Converse message) {

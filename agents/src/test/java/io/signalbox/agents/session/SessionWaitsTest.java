@@ -70,36 +70,7 @@ class SessionWaitsTest {
   }
 
   @Test
-  void duringAnUpgradeTheSessionStopsAWriteThatWaitsOrWasJustMade() {
-    session.duringUpgrade().converse(converse("b", "signalbox"));
-    session.model("b", 1, wants(call("refund", "{'amount':20.0}")));
-    assertThat(requestedCalls()).isEmpty();
-    assertThat(SessionText.describe(lastResult())).contains("has requested the same call");
-
-    session.tool("a", CALL, done("{}"));
-    session.model("b", 2, wants(call("refund", "{'amount':20}"), call("refund", "{'amount':21}")));
-    assertThat(requestedCalls()).containsExactly("m0002t002");
-  }
-
-  @Test
-  void duringAnUpgradeAWithdrawnWriteCanBeRequestedAgain() {
-    session.duringUpgrade().converse(converse("b", "signalbox"));
-    session.tool("a", CALL, SessionFixtures.WITHDRAWN);
-    session.model("b", 1, wants(call("refund", "{'amount':20}")));
-    assertThat(requestedCalls()).containsExactly(CALL);
-  }
-
-  @Test
-  void duringAnUpgradeAReadCanBeRepeated() {
-    ModelAnswer read = wants(call(SessionFixtures.DIFF.name(), "{'number':7}"));
-    session.duringUpgrade().converse(converse("b", "signalbox")).model("b", 1, read);
-    session.notice("b", 6, List.of(SessionFixtures.approval("b", CALL)), List.of());
-    session.converse(converse("c", "signalbox")).model("c", 1, read);
-    assertThat(requestedCalls()).containsExactly(CALL);
-  }
-
-  @Test
-  void afterAnUpgradeTheRunDecidesAboutARepeatedWrite() {
+  void theRunDecidesAboutARepeatedWrite() {
     session.converse(converse("b", "signalbox"));
     session.model("b", 1, wants(call("refund", "{'amount':20}")));
     assertThat(requestedCalls()).containsExactly(CALL);

@@ -62,26 +62,16 @@ final class HistoryWorkload implements TestRounds.Workload {
   }
 
   @Override
-  public void start(Builds builds) {
+  public void start() {
     isStopped.set(false);
     for (int i = 0; i < plan.callers(); i++) {
       clients.start(
           "A player",
           () -> {
             while (!isStopped.get()) {
-              play(plan.history().orElseGet(() -> drawSeed(builds)));
+              play(plan.history().orElseGet(() -> seeds.nextLong(0, 1_000_000_000_000L)));
             }
           });
-    }
-  }
-
-  private long drawSeed(Builds builds) {
-    while (true) {
-      long seed = seeds.nextLong(0, 1_000_000_000_000L);
-      if (builds == Builds.ONLY_CURRENT || History.of(seed).suitsPreviousRelease()) {
-        return seed;
-      }
-      report.count("historiesUnfitForEarlierRelease", 1);
     }
   }
 
@@ -121,8 +111,8 @@ final class HistoryWorkload implements TestRounds.Workload {
   }
 
   /**
-   * After a rollback, release 0.5 must finish and read all work. Its audit log and its chats never
-   * show some outcomes, so the history is judged in the next round, through this build's readers.
+   * After a rollback, the earlier release must finish and read all work. The history is judged in
+   * the next round, through this build's readers.
    */
   private void finish(Played one, Countdown time) throws InterruptedException {
     one.history().settle(time.remaining());

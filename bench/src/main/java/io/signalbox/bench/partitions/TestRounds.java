@@ -30,7 +30,7 @@ final class TestRounds {
   /** Clients that work during a round and add their findings to the report. */
   interface Workload {
     /** Starts the clients. */
-    void start(Builds builds);
+    void start();
 
     /** Lets the clients begin nothing new. It returns at once. */
     void stop();
@@ -60,7 +60,7 @@ final class TestRounds {
 
   void play(String name, Builds builds, Events events) throws IOException, InterruptedException {
     ProgressLog.print("round %d: %s".formatted(++number, name));
-    workloads.forEach(it -> it.start(builds));
+    workloads.forEach(Workload::start);
     events.happen();
     workloads.forEach(Workload::stop);
     ProgressLog.print("waiting for all work to end");

@@ -77,7 +77,7 @@ final class WorkflowWorkload implements TestRounds.Workload {
   }
 
   @Override
-  public void start(TestRounds.Builds builds) {
+  public void start() {
     isStopped.set(false);
     time = endless();
     for (int i = 0; i < callers; i++) {

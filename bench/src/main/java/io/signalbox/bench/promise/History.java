@@ -1,7 +1,6 @@
 package io.signalbox.bench.promise;
 
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** A set-up and the steps that are played in it. Any selection of the steps is a history too. */
@@ -13,21 +12,6 @@ public record History(long seed, HistorySetup setup, List<Step> steps) {
   /** Returns the history of a seed, which is always the same. */
   public static History of(long seed) {
     return new HistoryGenerator(seed).generate();
-  }
-
-  /**
-   * Returns whether release 0.5 keeps the promise in this history when it runs alone. It pays twice
-   * if an MCP client repeats a call whose answer was lost. With a tool that has an identity, its
-   * notices refuse unrelated calls, and an erasure forgets the identity.
-   */
-  public boolean suitsPreviousRelease() {
-    List<Order> mcpAsks =
-        asked().filter(it -> setup.entrance(it) == HistorySetup.Entrance.MCP).toList();
-    boolean keepsIdentities =
-        setup.callers().stream().allMatch(HistorySetup.Entrance::isWorkflow)
-            && steps.stream().noneMatch(Step.Erase.class::isInstance);
-    return Set.copyOf(mcpAsks).size() == mcpAsks.size()
-        && (keepsIdentities || setup.tools().stream().noneMatch(HistorySetup.Tool::hasIdentity));
   }
 
   public History withSteps(List<Step> others) {

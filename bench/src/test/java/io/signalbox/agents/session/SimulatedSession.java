@@ -51,7 +51,7 @@ public final class SimulatedSession extends SimulatedEntity<SessionState, Sessio
     super(cluster, SessionState.empty(id), SessionEventBatch.class, SNAPSHOTS);
     this.id = id;
     this.dependencies = dependencies;
-    this.decider = new SessionDecider(dependencies.settings().maxQueue(), () -> true);
+    this.decider = new SessionDecider(dependencies.settings().maxQueue());
   }
 
   /** Handles a command without a reply. */

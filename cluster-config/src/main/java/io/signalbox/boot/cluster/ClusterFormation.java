@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.config.ClusterSettings;
 import io.signalbox.boot.config.DiscoverySettings;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.support.platform.BuildInfo;
 import java.io.IOException;
 import java.sql.Connection;
@@ -13,7 +12,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -49,7 +47,7 @@ public final class ClusterFormation {
           ? settings
           : secure;
     } catch (SQLException e) {
-      log.debug("The database is new or away, so this node uses TLS.", e);
+      log.debug("The database is new, old or away, so this node uses TLS.", e);
       return secure;
     }
   }
@@ -59,11 +57,7 @@ public final class ClusterFormation {
     Map<String, Object> overrides = new HashMap<>();
     // During an upgrade, shards then move directly to new nodes instead of to other old ones.
     overrides.put("pekko.cluster.app-version", BuildInfo.VERSION);
-    overrides.put(
-        "pekko.cluster.roles",
-        Stream.concat(
-                settings.roles().stream().sorted(), FormatLevel.ROLES_OF_PREVIOUS_RELEASE.stream())
-            .toList());
+    overrides.put("pekko.cluster.roles", settings.roles().stream().sorted().toList());
     // Running sockets on the actors' threads saves a thread switch for each read and each accepted
     // connection. A node with peers must not do so, because its heartbeats would wait behind its
     // work, and the others would remove it from the cluster when it is busy.

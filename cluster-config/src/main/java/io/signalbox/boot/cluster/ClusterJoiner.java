@@ -4,6 +4,7 @@ import io.signalbox.boot.cluster.NodeRegistry.Peer;
 import io.signalbox.boot.cluster.NodeRegistry.Roster;
 import io.signalbox.boot.cluster.NodeRegistry.Stage;
 import io.signalbox.boot.config.ClusterSettings;
+import io.signalbox.boot.database.StoredFormatCheck;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -112,6 +113,9 @@ public final class ClusterJoiner {
           continue;
         }
         memberSeenAt = System.nanoTime();
+        // Such a node was cut off from the database while this one checked its format.
+        StoredFormatCheck.requireNone(
+            members.stream().filter(Peer::isOutdated).map(Peer::address).toList());
         requireSecret(members);
         if (attempt.test(members.stream().filter(it -> !it.address().equals(self)).toList())) {
           return;
@@ -148,11 +152,8 @@ public final class ClusterJoiner {
         roster.peers().stream()
             .filter(it -> it.hasJoined() && !it.address().equals(self))
             .filter(it -> !restarted.contains(it.address()))
-            .filter(it -> expectsPeers || !it.isPreviousRelease()) // Release 0.5 never signs off.
             .count();
-    boolean hasRival =
-        roster.peers().stream().anyMatch(it -> it.isConnected() && it.stage() == Stage.ADMITTED);
-    return (missing <= (expectsPeers ? 0 : 1) && !hasRival)
+    return missing <= (expectsPeers ? 0 : 1)
         || (vacantFor.compareTo(RECONNECTION_TIME) > 0
             && roster.connectedFor().compareTo(RECONNECTION_TIME) > 0);
   }

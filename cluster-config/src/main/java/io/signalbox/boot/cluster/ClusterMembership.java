@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -62,7 +61,6 @@ public final class ClusterMembership implements Extension {
   private final NodeRegistry registry;
   private final DowningRules rules;
   private final Future<?> stopped;
-  private final Set<String> rivalsOfPreviousRelease = ConcurrentHashMap.newKeySet();
   private volatile boolean isStarting = true;
 
   private ClusterMembership(
@@ -128,13 +126,11 @@ public final class ClusterMembership implements Extension {
    * has just started is slow, so it also gives way to an equal side that has the oldest member.
    */
   private boolean hasWorkingMajority(List<Member> others, Roster roster) {
-    List<Peer> working = connected(others, roster);
-    int lead = working.size() - (members().size() - others.size());
+    int lead = connected(others, roster).size() - (members().size() - others.size());
     boolean isNewcomer =
         system.uptime() < NEWCOMER_AGE.toSeconds()
             && members().stream().min(Member.ageOrdering()).filter(others::contains).isPresent();
-    return (lead > 0 || (lead == 0 && isNewcomer))
-        && working.stream().noneMatch(Peer::isPreviousRelease);
+    return lead > 0 || (lead == 0 && isNewcomer);
   }
 
   /** Returns whether the other side is larger, or is as large and has the lowest address. */
@@ -151,15 +147,6 @@ public final class ClusterMembership implements Extension {
         || roster.connectedFor().compareTo(isMinority ? MINORITY_WAIT : MAJORITY_WAIT) < 0) {
       return false;
     }
-    List<Peer> rivals = connected(others, roster);
-    rivalsOfPreviousRelease.addAll(
-        rivals.stream().filter(Peer::isPreviousRelease).map(Peer::incarnation).toList());
-    // A majority with a node of release 0.5 goes on without asking the database.
-    if (rivals.stream().anyMatch(Peer::isPreviousRelease)
-        && (isMinority || countWorkingRivals(roster) > members().size() - others.size())) {
-      stop("The larger side of a partition has a node of release 0.5");
-      return false;
-    }
     return evict(others, "is unreachable");
   }
 
@@ -173,16 +160,6 @@ public final class ClusterMembership implements Extension {
       cluster.down(evicted.address());
     }
     return true;
-  }
-
-  /**
-   * Counts the rivals that still work. Release 0.5 ignores its eviction, so a node that loses such
-   * peers one after the other must not take itself for the majority each time.
-   */
-  private long countWorkingRivals(Roster roster) {
-    return roster.peers().stream()
-        .filter(it -> it.isWorking() && rivalsOfPreviousRelease.contains(it.incarnation()))
-        .count();
   }
 
   /** Starts the heartbeats, on a thread that never waits behind busy virtual threads. */
@@ -264,7 +241,7 @@ public final class ClusterMembership implements Extension {
 
   /**
    * Returns whether the oldest working node is in another cluster. This can follow a failover that
-   * lost an eviction, or a decision of release 0.5, which resolves it by the same rule.
+   * lost an eviction.
    */
   static boolean isInWrongCluster(List<Peer> peers, Set<String> members) {
     return !members.isEmpty()

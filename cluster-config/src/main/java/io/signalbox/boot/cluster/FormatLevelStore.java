@@ -1,14 +1,17 @@
 package io.signalbox.boot.cluster;
 
+import io.signalbox.boot.database.StoredFormatCheck;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.cluster.ClusterUpgrade;
 import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.cluster.UpgradeReport;
 import io.signalbox.protocol.support.platform.BuildInfo;
+import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.PolledQuery;
 import io.signalbox.runtime.storage.Sql;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -74,16 +77,17 @@ public final class FormatLevelStore implements ClusterUpgrade {
 
   /**
    * Loads the level and follows it until the node stops. A database that no node has used gets the
-   * newest level, so this must precede the node's registration.
+   * newest level, so this must precede the node's registration. An older one is raised to {@link
+   * FormatLevel#OLDEST}.
+   *
+   * @throws IOException if a node runs that cannot read that level
    */
   public static FormatLevelStore start(
-      ActorSystem<?> system, Database database, Supplier<UpgradeReport> check) throws SQLException {
+      ActorSystem<?> system, Database database, Supplier<UpgradeReport> check)
+      throws IOException, SQLException {
     FormatLevelStore store = new FormatLevelStore(system, database, check);
-    var _ =
-        database.callBlocking(
-            it -> Sql.update(it, RAISE + IF_UNUSED, FormatLevel.NEWEST, FormatLevel.NEWEST));
+    StoredFormatCheck.requireNone(database.callBlocking(FormatLevelStore::prepare));
     store.adopt(database.callBlocking(store::synchronize));
-    var _ = database.callBlocking(store::recordRelease);
     if (store.isPending()) {
       log.warn(
           "The upgrade is not finalized. Run `signalbox server upgrade finalize` once you no longer need to roll back.");
@@ -111,30 +115,55 @@ public final class FormatLevelStore implements ClusterUpgrade {
     return before;
   }
 
+  /** Readies the database for this release, or else returns the nodes that prevent that. */
+  private static List<String> prepare(Connection connection) throws SQLException {
+    Sql.update(connection, RAISE + IF_UNUSED, FormatLevel.NEWEST, FormatLevel.NEWEST);
+    int stored = lockLevel(connection);
+    List<String> outdated = StoredFormatCheck.findOutdatedNodes(connection);
+    if (!outdated.isEmpty()) {
+      return outdated;
+    }
+    if (stored < FormatLevel.OLDEST) {
+      log.warn(
+          "This node raises the format level from {} to {}. Going back to a release before 0.7 now needs a backup.",
+          stored,
+          FormatLevel.OLDEST);
+      Sql.update(connection, RAISE, FormatLevel.OLDEST, FormatLevel.OLDEST);
+      AuditOutbox.store(
+          connection, ClusterUpgrade.auditNote("default", "signalbox", stored, FormatLevel.OLDEST));
+    }
+    recordRelease(connection, stored);
+    return List.of();
+  }
+
+  private static int lockLevel(Connection connection) throws SQLException {
+    return Sql.single(connection, SELECT + " for update", row -> row.getInt("level"));
+  }
+
   /** Notes the time of an upgrade or a rollback. Releases up to 0.6 left no such note. */
-  private int recordRelease(Connection connection) throws SQLException {
+  private static void recordRelease(Connection connection, int stored) throws SQLException {
     String release = BuildInfo.VERSION + BuildInfo.COMMIT.map(it -> " (" + it + ")").orElse("");
     Sql.lock(connection, "release");
     Optional<String> previous =
         Sql.first(connection, LAST_RELEASE, row -> row.getString("version"))
-            .or(() -> Optional.of(releaseOfLevel()).filter(_ -> isPending()));
+            .or(() -> Optional.of(releaseOfLevel(stored)).filter(_ -> stored < FormatLevel.OLDEST));
     String sql = "insert into release_change (version, previous_version) values (?, ?)";
-    return previous.equals(Optional.of(release))
-        ? 0
-        : Sql.update(connection, sql, release, previous);
+    if (!previous.equals(Optional.of(release))) {
+      Sql.update(connection, sql, release, previous);
+    }
   }
 
   /** Names the release that wrote the stored level. A later one may have run without finalizing. */
-  private String releaseOfLevel() {
-    return switch (level.current()) {
-      case FormatLevel.PREVIOUS -> "0.4 or earlier";
+  private static String releaseOfLevel(int stored) {
+    return switch (stored) {
+      case StoredFormatCheck.FIRST_LEVEL -> "0.4 or earlier";
       case 8 -> "0.5";
       default -> "0.6";
     };
   }
 
   private int raiseToNewest(Connection connection) throws SQLException {
-    int stored = Sql.single(connection, SELECT + " for update", row -> row.getInt("level"));
+    int stored = lockLevel(connection);
     if (stored >= FormatLevel.NEWEST) {
       return stored;
     }

@@ -27,7 +27,6 @@ public final class NodeRegistry implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(NodeRegistry.class);
   private static final int TIMEOUT_MILLIS = 5_000;
-  private static final int LEVEL_OF_RELEASE_0_6 = 9;
   private static final Duration LONGEST_GAP = Duration.ofSeconds(10);
 
   private static final String INSERT =
@@ -47,7 +46,7 @@ public final class NodeRegistry implements AutoCloseable {
             database_address = ?,
             backend = case when pg_backend_pid() = ? then pg_backend_pid() else 0 end
         where incarnation = ? returning id, registered_at)
-      select n.address, n.incarnation, n.admitted, n.joined, n.starting, n.evicted, n.backend,
+      select n.address, n.incarnation, n.joined, n.starting, n.evicted, n.newest_level,
         n.secret_digest, n.seen_at, n.id < self.id as older, n.seen_at > self.registered_at as heard,
         n.seen_at > now() - interval '15 s' and node_holds(n.id) as connected
       from cluster_node n, self
@@ -86,8 +85,6 @@ public final class NodeRegistry implements AutoCloseable {
   /** How far a node has come. */
   enum Stage {
     OUTSIDE,
-    /** A node of release 0.5 that is not a member yet, and may found a cluster without asking. */
-    ADMITTED,
     /** A member whose modules are still starting. */
     STARTING,
     READY
@@ -98,7 +95,7 @@ public final class NodeRegistry implements AutoCloseable {
    *
    * @param isHeard whether it has written since this node registered, which proves that its row is
    *     not part of a copy of another cluster's database
-   * @param isPreviousRelease whether it runs release 0.5, which ignores evictions
+   * @param isOutdated whether its release is too old to share a cluster with this one
    * @param acceptsSecret whether it has this node's secret or none
    */
   record Peer(
@@ -108,7 +105,7 @@ public final class NodeRegistry implements AutoCloseable {
       boolean isConnected,
       boolean isHeard,
       boolean isOlder,
-      boolean isPreviousRelease,
+      boolean isOutdated,
       boolean acceptsSecret) {
     boolean hasJoined() {
       return stage == Stage.STARTING || stage == Stage.READY;
@@ -151,26 +148,15 @@ public final class NodeRegistry implements AutoCloseable {
 
   /**
    * Returns whether a node with this secret may meet a peer that does not derive TLS from it: a
-   * member that did not sign off, or an earlier release to which the operator can still roll back.
+   * member that did not sign off.
    */
   static boolean mayMeetPlainPeer(Connection connection, String secret) throws SQLException {
-    // The migrations have not run yet, so the newer columns may be missing.
-    String sql =
-        """
-        select incarnation, to_jsonb(n) ->> 'secret_digest' as digest,
-          joined and to_jsonb(n) ->> 'evicted' is distinct from 'true' as is_member,
-          newest_level <= ? and newest_level >= (select level from format_level) as is_earlier
-        from cluster_node n
-        """;
+    String sql = "select incarnation, secret_digest from cluster_node where joined and not evicted";
     return Sql.query(
             connection,
             sql,
             row ->
-                row.getBoolean("is_earlier")
-                    || (row.getBoolean("is_member")
-                        && digest(row.getString("incarnation"), secret)
-                            .equals(row.getString("digest"))),
-            LEVEL_OF_RELEASE_0_6)
+                digest(row.getString("incarnation"), secret).equals(row.getString("secret_digest")))
         .contains(true);
   }
 
@@ -261,17 +247,16 @@ public final class NodeRegistry implements AutoCloseable {
 
   private Row read(ResultSet row) throws SQLException {
     Stage asMember = row.getBoolean("starting") ? Stage.STARTING : Stage.READY;
-    Stage asOutsider = row.getBoolean("admitted") ? Stage.ADMITTED : Stage.OUTSIDE;
     String digest = row.getString("secret_digest");
     Peer node =
         new Peer(
             row.getString("address"),
             row.getString("incarnation"),
-            row.getBoolean("joined") ? asMember : asOutsider,
+            row.getBoolean("joined") ? asMember : Stage.OUTSIDE,
             row.getBoolean("connected"),
             row.getBoolean("heard"),
             row.getBoolean("older"),
-            row.getObject("backend") == null,
+            row.getInt("newest_level") < FormatLevel.OLDEST,
             digest.isEmpty() || digest.equals(digest(row.getString("incarnation"), secret)));
     return new Row(node, row.getBoolean("evicted"), Sql.instant(row, "seen_at"));
   }

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /**
  * This node's cluster settings, from {@code signalbox.cluster}.
  *
- * @param seeds the seed nodes of release 0.5, which only show that this node has peers
+ * @param seeds the seed nodes, which only show that this node has peers
  * @param tls the operator's certificates, if any
  */
 public record ClusterSettings(
@@ -50,18 +50,18 @@ public record ClusterSettings(
     return !isAlone() || port != 0;
   }
 
-  /** Returns whether a node of release 0.5 with these settings would use discovery. */
+  /** Returns whether this node listens on the discovery port. */
   public boolean hasContactPoint() {
     return seeds.isEmpty() && discovery.method() != DiscoverySettings.Method.NONE;
   }
 
   /**
    * Returns whether the secret protects the cluster port. With seeds, a discovery method or a
-   * loopback host it cannot, because the peers may run release 0.5.
+   * loopback host it does not, as in the last release, whose nodes may be its peers.
    */
   public boolean derivesTlsKey() {
-    boolean mayMeetPreviousRelease = !seeds.isEmpty() || hasContactPoint() || isLoopback(host);
-    return tls.isEmpty() && !discovery.secret().isEmpty() && !mayMeetPreviousRelease;
+    boolean hasPlainPeers = !seeds.isEmpty() || hasContactPoint() || isLoopback(host);
+    return tls.isEmpty() && !discovery.secret().isEmpty() && !hasPlainPeers;
   }
 
   /** Returns these settings without a discovery method. */

@@ -10,7 +10,9 @@ import java.util.Locale;
  * @param secret a secret shared only by the nodes, or empty
  */
 public record DiscoverySettings(Method method, String secret, int port) {
-  /** How nodes of release 0.5 find the others. */
+  /**
+   * Any method but {@code NONE} opens the discovery port. Nodes find each other in the database.
+   */
   public enum Method {
     NONE,
     KUBERNETES,

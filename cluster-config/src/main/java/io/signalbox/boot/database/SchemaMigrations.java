@@ -52,7 +52,7 @@ public final class SchemaMigrations {
           .getConfigurationExtension(PostgreSQLConfigurationExtension.class)
           .setTransactionalLock(DatabaseSessions.isPooled(connection));
       StoredFormatCheck.requireReadable(connection);
-      StoredFormatCheck.requireOldReleaseStopped(connection);
+      StoredFormatCheck.requireNone(StoredFormatCheck.findOutdatedNodes(connection));
     } catch (SQLException e) {
       throw new IOException("The database's format could not be read: " + e.getMessage(), e);
     }

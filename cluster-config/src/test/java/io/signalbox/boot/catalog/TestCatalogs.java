@@ -27,7 +27,6 @@ public final class TestCatalogs {
         DryRunExecutor.withBounds(RunBounds.STANDARD),
         keys,
         _ -> false,
-        Duration.ofSeconds(1),
-        (_, _) -> {});
+        Duration.ofSeconds(1));
   }
 }

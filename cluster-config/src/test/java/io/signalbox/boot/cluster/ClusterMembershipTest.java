@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.boot.cluster.NodeRegistry.Peer;
-import io.signalbox.boot.cluster.NodeRegistry.Roster;
-import io.signalbox.boot.cluster.NodeRegistry.Stage;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.transport.UndeliverableMessages;
@@ -17,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CyclicBarrier;
@@ -29,7 +25,6 @@ import org.apache.pekko.actor.DeadLetter;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.sharding.typed.HashCodeMessageExtractor;
 import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
@@ -164,30 +159,6 @@ class ClusterMembershipTest {
   }
 
   @Test
-  void aNodeThatComparesTheDowningProviderAdmitsThisReleaseAndJoinsIt() throws Exception {
-    Config earlier =
-        ConfigFactory.parseString(
-                """
-                pekko.cluster {
-                  downing-provider-class = "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
-                  split-brain-resolver.active-strategy = keep-oldest
-                  configuration-compatibility-check.checkers.pekko-cluster =
-                    "org.apache.pekko.cluster.JoinConfigCompatCheckCluster"
-                }
-                """)
-            .withFallback(LightNode.config(SECRET));
-    nodes.add(new LightNode(DATABASE, earlier).join());
-    add(SECRET).join();
-    awaitCluster(nodes);
-    nodes.getFirst().kill(nodes);
-    awaitCluster(nodes.subList(1, 2));
-
-    nodes.add(new LightNode(DATABASE, earlier).join());
-
-    awaitCluster(nodes.subList(1, 3));
-  }
-
-  @Test
   void aCutBetweenTheLeaderAndAnotherNodeCostsOnlyOneOfThem() throws Exception {
     startAtOnce(3);
     nodes.get(0).setLink(nodes.get(1), false);
@@ -224,32 +195,6 @@ class ClusterMembershipTest {
     nodes.getFirst().setLink(nodes.getLast(), false);
 
     awaitCluster(nodes.subList(0, 1));
-  }
-
-  @ParameterizedTest
-  @CsvSource({"true", "false"})
-  void anEvictedNodeOfThePreviousReleaseCountsForTheOtherSideWhileItWorks(boolean works)
-      throws Exception {
-    startAtOnce(3);
-    ClusterMembership self = nodes.getFirst().membership;
-    List<Member> members = self.members();
-    assertThat(self.claim(members.subList(1, 2), ofPreviousRelease(members.subList(1, 3))))
-        .isTrue();
-    await(() -> self.members().size() == 2);
-
-    Roster later = ofPreviousRelease(members.subList(works ? 1 : 2, 3));
-    assertThat(self.claim(members.subList(2, 3), later)).isEqualTo(!works);
-    assertThat(nodes.getFirst().isStopping()).isEqualTo(works);
-  }
-
-  private static Roster ofPreviousRelease(List<Member> working) {
-    List<Peer> peers = new ArrayList<>();
-    for (Member member : working) {
-      String address = member.address().toString();
-      String incarnation = member.uniqueAddress().toString();
-      peers.add(new Peer(address, incarnation, Stage.READY, true, true, true, true, true));
-    }
-    return new Roster(false, peers, Duration.ofMinutes(1), Map.of());
   }
 
   @Test

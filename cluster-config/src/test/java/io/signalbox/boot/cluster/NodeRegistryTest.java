@@ -8,7 +8,6 @@ import io.signalbox.boot.cluster.NodeRegistry.Roster;
 import io.signalbox.boot.cluster.NodeRegistry.Stage;
 import io.signalbox.boot.config.ClusterSettings;
 import io.signalbox.boot.config.DiscoverySettings;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -87,7 +86,7 @@ class NodeRegistryTest {
   }
 
   @Test
-  void aNodeOfThePreviousReleaseIsConnectedWhileItHoldsItsLock() throws Exception {
+  void anOutdatedNodeIsConnectedWhileItHoldsItsLock() throws Exception {
     try (NodeRegistry self = register("a", "");
         Connection old = open()) {
       Sql.execute(
@@ -95,7 +94,7 @@ class NodeRegistryTest {
           "insert into cluster_node (address, joined) values ('old', true) returning pg_advisory_lock(7420, id)");
       assertThat(beat(self).peers())
           .singleElement()
-          .matches(it -> it.isWorking() && it.isPreviousRelease());
+          .matches(it -> it.isWorking() && it.isOutdated());
       assertThat(self.found()).isFalse();
       Sql.execute(old, "select pg_advisory_unlock_all()");
       assertThat(self.found()).isTrue();
@@ -109,7 +108,6 @@ class NodeRegistryTest {
     assertThat(mayFound(true, 16, lost)).isTrue();
     assertThat(mayFound(true, 0, lost, peer("a", Stage.OUTSIDE, true, false))).isTrue();
     assertThat(mayFound(true, 0, peer("self", Stage.READY, false, true))).isTrue();
-    assertThat(mayFound(true, 0, peer("old", Stage.ADMITTED, true, true))).isFalse();
     assertThat(mayFound(false, 0, lost)).isTrue();
     assertThat(mayFound(false, 0, lost, peer("b", Stage.READY, false, true))).isFalse();
   }
@@ -142,12 +140,6 @@ class NodeRegistryTest {
       assertThat(usesTls.getAsBoolean()).as("during a rollout").isFalse();
     }
     assertThat(usesTls.getAsBoolean()).as("after a full stop").isTrue();
-
-    update("update cluster_node set newest_level = 9");
-    update("update format_level set level = 9");
-    assertThat(usesTls.getAsBoolean()).as("while a rollback is possible").isFalse();
-    update("update format_level set level = " + FormatLevel.NEWEST);
-    assertThat(usesTls.getAsBoolean()).as("once the upgrade is finalized").isTrue();
   }
 
   private static boolean mayFound(boolean expectsPeers, int seconds, Peer... peers) {

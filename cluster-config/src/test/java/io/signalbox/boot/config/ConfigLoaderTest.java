@@ -208,7 +208,7 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void theSecretProtectsThePortUnlessAPeerMayRunThePreviousRelease() {
+  void theSecretProtectsThePortUnlessPeersMayTalkWithoutTls() {
     Config node =
         ConfigFactory.parseString("host = node.example, discovery.secret = sixteen-or-more-of-them")
             .withFallback(ConfigFactory.defaultReference().getConfig("signalbox.cluster"));

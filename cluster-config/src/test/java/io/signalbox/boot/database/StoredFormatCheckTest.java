@@ -16,6 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Older nodes are stand-ins that execute the statements of their releases. */
@@ -26,24 +28,13 @@ class StoredFormatCheckTest {
   private static final String REGISTER =
       "insert into cluster_node (address, incarnation) values ('old:1', 'old:1#1') returning id,"
           + " pg_try_advisory_lock(7420, id)";
-  private static final String ADMIT_0_3 =
+  private static final String ADMIT =
       "update cluster_node set seen_at = now(), admitted = true where id = ?";
-  private static final String ADMIT_0_4 =
-      "update cluster_node set seen_at = now(), admitted = true, joined = false where id = ?";
 
   @BeforeEach
-  void startAtThePreviousLevel() throws SQLException {
+  void startAtTheFirstLevel() throws SQLException {
     try (Connection connection = open(DATABASE.url())) {
-      setLevel(connection, FormatLevel.PREVIOUS);
-    }
-  }
-
-  @Test
-  void anUpgradeThatIsNotFinalizedAdmitsOnlyThePreviousRelease() throws SQLException {
-    try (Connection connection = open(DATABASE.url())) {
-      assertThat(Sql.update(connection, ADMIT_0_4, register(connection))).isOne();
-      assertThatThrownBy(() -> Sql.update(connection, ADMIT_0_3, register(connection)))
-          .hasMessageContaining("format level 7, which is too new");
+      setLevel(connection, StoredFormatCheck.FIRST_LEVEL);
     }
   }
 
@@ -82,20 +73,39 @@ class StoredFormatCheckTest {
     assertThatThrownBy(start::get).hasMessageContaining("too new for this release");
   }
 
-  @Test
-  void theSchemaOfAnOldReleaseIsNotMigratedWhileItsNodeRuns() throws SQLException {
-    String url = new DatabaseAddress(DATABASE.url(), "", "").with("currentSchema", "old").url();
+  @ParameterizedTest(name = "release {0}")
+  @CsvSource({
+    "0.3, 24, ",
+    "0.4, 144, joined = true",
+    "0.5, 145, newest_level = 8",
+    "0.6, 257, 'newest_level = 9, backend = pg_backend_pid()'"
+  })
+  void theSchemaOfAnOldReleaseIsMigratedOnlyOnceItsNodeHasDied(
+      String release, String version, String columns) throws Exception {
+    String schema = "old" + version;
+    String url = new DatabaseAddress(DATABASE.url(), "", "").with("currentSchema", schema).url();
     SchemaMigrations.configure()
         .dataSource(source(url))
-        .schemas("old")
-        .target("24")
+        .schemas(schema)
+        .target(version + "?")
         .load()
         .migrate();
-    try (Connection old = open(url)) {
-      Sql.update(old, ADMIT_0_3, register(old));
-      assertThatThrownBy(() -> migrate(url)).hasMessageContainingAll("before 0.4", "old:1");
-      assertThat(Sql.exists(old, "select 1 from flyway_schema_history where version = '145'"))
-          .isFalse();
+    String migrated = "select from flyway_schema_history where version = '400'";
+    try (Connection other = open(url)) {
+      try (Connection old = open(url)) {
+        int id = register(old);
+        if (columns != null) {
+          Sql.update(old, "update cluster_node set " + columns);
+        }
+        Sql.update(old, ADMIT, id);
+        assertThatThrownBy(() -> migrate(url))
+            .hasMessageContainingAll("old:1", "Stop all nodes", "upgrade them to 0.7");
+        assertThat(Sql.exists(other, migrated)).isFalse();
+        int pid = Sql.single(old, "select pg_backend_pid() as pid", row -> row.getInt("pid"));
+        Sql.execute(other, "select pg_terminate_backend(?, 60000)", pid);
+      }
+      migrate(url);
+      assertThat(Sql.exists(other, migrated)).isTrue();
     }
   }
 

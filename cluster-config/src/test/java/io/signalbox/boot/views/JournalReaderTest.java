@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.outage.OutageDetector;
 import io.signalbox.protocol.run.RunEvent;
@@ -264,11 +265,9 @@ class JournalReaderTest {
         .isEqualTo("run|t|b");
   }
 
-  @ParameterizedTest
-  @CsvSource({"8, false", "9, true"})
-  void theFirstWriteAfterAMoveIsReadAndTheOldProcedureServesTheOldRelease(
-      int level, String staysShifted) throws Exception {
-    sql("update format_level set level = " + level);
+  @Test
+  void theFirstWriteAfterAMoveIsReadAndTheOldProcedureChangesNothing() throws Exception {
+    sql("update format_level set level = " + FormatLevel.OLDEST);
     commitRun("before");
     sql(
         "update event_journal set xid = (xid::text::bigint + 5000000000)::text::xid8",
@@ -279,8 +278,7 @@ class JournalReaderTest {
     views.reader();
     views.caughtUp();
     assertThat(views.ids("t")).containsExactly("after", "between");
-    assertThat(ask("select (last_position() > pg_current_xact_id())::text"))
-        .isEqualTo(staysShifted);
+    assertThat(ask("select (last_position() > pg_current_xact_id())::text")).isEqualTo("true");
   }
 
   @Test

@@ -59,10 +59,7 @@ class LostModelCallsTest {
       try (Connection connection = pool.getConnection();
           ViewsHarness views =
               new ViewsHarness(new Database(pool, Executors.newVirtualThreadPerTaskExecutor()))) {
-        writeCancelledRun(connection, "before-finalizing");
         views.reader();
-        views.caughtUp();
-        var _ = query(connection, "update format_level set level = 8 returning level");
         writeReservations(connection);
         writeRuns(connection);
         writeSession(connection);

@@ -103,17 +103,8 @@ public record OpenApiServiceKind(OpenApiDocumentImporter importer, SecretUseChec
 
   @Override
   public Catalog.Saved store(ResourceContext context, String name, Spec spec) {
-    context.requireActionSupport(
-        spec.service().tools().values().stream().flatMap(it -> it.action().stream()));
-    if (spec.service().tools().values().stream().anyMatch(it -> it.failsWhen().isPresent())) {
-      context.formatLevel().require(9, "The field failsWhen");
-    }
-    if (spec.service().tools().values().stream().anyMatch(it -> it.taint().isPresent())) {
-      context.formatLevel().require(10, "The field taint of an imported tool");
-    }
     secrets.require(context.call(), spec.service().secret().stream().toList());
     secrets.require(context.call(), spec.service().access().secrets());
-    spec.service().access().requireSupport(context.formatLevel());
     var pinned = findPinned(context, name);
     OpenApiImport.Prepared it =
         new OpenApiImport(importer, context.tenant(), spec.service(), spec.source(), pinned)

@@ -19,7 +19,6 @@ import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.agent.WaitAnswer;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -103,10 +102,6 @@ public final class ChatSession {
   }
 
   private MessageDelivery.Result deliver(ChatMessage message, boolean refusesFrozen) {
-    if (!message.replaces().isEmpty()) {
-      FormatLevel.of(chats.sources.sessions().system())
-          .require(8, "Editing or regenerating a message");
-    }
     JsonNode input = message.toInput(call, agent, name);
     if (refusesFrozen) {
       requireUnfrozen(input);

@@ -88,10 +88,6 @@ public record HookKind(WebhookDirectory directory) implements ResourceKind<HookK
   @Override
   public Catalog.Saved store(ResourceContext context, String name, Definition hook) {
     checkAuthor(context.call(), name, hook);
-    context.formatLevel().require(9, "A stored hook");
-    if (!hook.type().isInFormat9() || hook.scheme().isPresent()) {
-      context.formatLevel().require(12, "This type or scheme of a hook");
-    }
     // A preset can depend on the form of the secret, which may change later.
     for (String secret : List.of("", WebhookScheme.ENCODED_SECRET)) {
       var _ = WebhookScheme.of(hook.type(), secret, hook.scheme());

@@ -153,7 +153,7 @@ public final class WebhookDirectory {
     }
     WebhookScheme scheme = WebhookScheme.of(hook.type(), value, hook.scheme());
     if (value.isBlank()
-        || ((scheme.signature().decodesKey() || hook.type().isInFormat9()) && !hasKey(value))) {
+        || ((scheme.signature().decodesKey() || hook.type().requiresKey()) && !hasKey(value))) {
       throw RefusalException.conflict(
           "The secret '%s' is blank, or has no Base64 text after whsec_. Store another value."
               .formatted(hook.secret()));

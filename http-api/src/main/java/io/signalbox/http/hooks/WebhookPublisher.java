@@ -6,7 +6,6 @@ import io.signalbox.http.core.ModuleClient;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.CausingPerson;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.EventAudience;
 import io.signalbox.protocol.event.EventCommand;
@@ -17,8 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Stores the event of a verified delivery for the hook's teams. */
-public record WebhookPublisher(
-    ModuleClient<EventCommand, EventCommand.Reply> events, FormatLevel formatLevel) {
+public record WebhookPublisher(ModuleClient<EventCommand, EventCommand.Reply> events) {
   /**
    * Completes with the receipt for the sender once the event is stored.
    *
@@ -26,9 +24,6 @@ public record WebhookPublisher(
    */
   CompletionStage<JsonNode> publish(
       WebhookSettings hook, CloudEvent received, Optional<String> fingerprint) {
-    if (hook.teams().size() > 1) {
-      formatLevel.require(9, "A hook for several teams");
-    }
     CloudEvent event = hook.teams().isEmpty() ? received : addressToTeams(hook, received);
     ObjectNode receipt =
         Json.object().put("source", event.source()).put("id", event.id()).put("type", event.type());

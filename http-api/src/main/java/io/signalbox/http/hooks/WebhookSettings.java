@@ -76,8 +76,8 @@ public record WebhookSettings(
       return WebhookScheme.of(this, "", Optional.empty());
     }
 
-    /** Returns whether a node of release 0.6 knows the type. */
-    boolean isInFormat9() {
+    /** Returns whether a secret that begins with {@code whsec_} must have a key after that. */
+    boolean requiresKey() {
       return this == GITHUB || this == SLACK || this == STANDARD;
     }
 

@@ -20,7 +20,6 @@ import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SharedAgentServices;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.job.CallerAction;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.recording.Recording;
@@ -130,11 +129,6 @@ public record JobService(
     return job;
   }
 
-  /** Refuses an action while a node of an earlier release could take it for a gateway tool. */
-  public void requireActions() {
-    FormatLevel.of(modules.quotas().system()).require(11, "An action");
-  }
-
   /** Reads the names of the actions that a request declares. */
   public List<String> readActions(JsonFieldReader fields) {
     List<String> names = fields.texts(CallerAction.NAMES_FIELD);
@@ -143,8 +137,6 @@ public record JobService(
       fields.addError(
           CallerAction.NAMES_FIELD,
           "must have at most %d names that match %s".formatted(MAX_ACTIONS, CallerAction.NAME));
-    } else if (!names.isEmpty()) {
-      requireActions();
     }
     return names;
   }
@@ -154,13 +146,11 @@ public record JobService(
    * replies again.
    */
   public void declare(ApiCall call, List<String> actions) {
-    if (FormatLevel.of(modules.quotas().system()).atLeast(11)) {
-      var _ =
-          submit(
-              call,
-              new JobRequest.Declare(actions.stream().distinct().sorted().toList()),
-              FAILOVER_TIMEOUT);
-    }
+    var _ =
+        submit(
+            call,
+            new JobRequest.Declare(actions.stream().distinct().sorted().toList()),
+            FAILOVER_TIMEOUT);
   }
 
   /** Returns the caller's job, and starts it if it does not exist. */

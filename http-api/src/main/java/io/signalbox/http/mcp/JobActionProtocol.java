@@ -41,7 +41,6 @@ record JobActionProtocol(JobService jobs, ApiCall call) {
 
   /** Returns the request as an action, or throws a refusal. */
   JobRequest.Tool read(JobRequest.Tool request, JsonNode description) {
-    jobs.requireActions();
     require(call.header("Signalbox-Process").isPresent(), "the header Signalbox-Process");
     require(
         CallerAction.NAME.matcher(request.tool()).matches(),
@@ -120,7 +119,6 @@ record JobActionProtocol(JobService jobs, ApiCall call) {
 
   /** Renews a lease or reports an outcome, and answers whether the report must be sent again. */
   JsonNode report(JsonNode id, JsonNode params) {
-    jobs.requireActions();
     JobRequest.Report report =
         JsonFieldReader.bind(
             params,

@@ -32,7 +32,7 @@ record McpCall(
     return isToolCall() ? params.path("name").asText() : method;
   }
 
-  /** Returns the digest that equal requests share. Nodes of release 0.5 compute the same. */
+  /** Returns the digest that equal requests share. It is stored, so it must not change. */
   String key() {
     ObjectNode identity = Json.object().put("by", OwnedNames.key(call.caller().owner()));
     identity.put("for", call.caller().onBehalfOf().map(Caller.Behalf::id).orElse(""));

@@ -5,7 +5,6 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionView;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -36,16 +35,14 @@ public record AgentSessionClient(ActorSystem<?> system, Duration timeout) {
   }
 
   /**
-   * Blocks until a reader that has seen this version should read again. It does not wait while a
-   * node of release 0.5 may have the session. The next read reports any failure.
+   * Blocks until a reader that has seen this version should read again. The next read reports any
+   * failure.
    */
   public void awaitNews(SessionId session, String seen, Duration maxWait) {
-    if (FormatLevel.of(system).atLeast(9)) {
-      var client = new AgentSessionClient(system, timeout.plus(maxWait));
-      CompletionStage<Done> news =
-          client.ask(session, to -> new SessionCommand.AwaitNews(seen, maxWait, to));
-      var _ = Blocking.awaitDone(news.toCompletableFuture(), maxWait);
-    }
+    var client = new AgentSessionClient(system, timeout.plus(maxWait));
+    CompletionStage<Done> news =
+        client.ask(session, to -> new SessionCommand.AwaitNews(seen, maxWait, to));
+    var _ = Blocking.awaitDone(news.toCompletableFuture(), maxWait);
   }
 
   /** Sends a command, and fails if the session refuses it. */

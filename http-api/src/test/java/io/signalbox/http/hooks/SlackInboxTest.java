@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigFactory;
 import io.signalbox.http.core.ModuleClient;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.testing.TestTime;
 import java.time.Duration;
@@ -36,8 +35,7 @@ class SlackInboxTest {
         new SlackInbox(
             new WebhookPublisher(
                 new ModuleClient<>(
-                    kit.system().deadLetters(), _ -> Optional.empty(), DEADLINE, kit.scheduler()),
-                FormatLevel.of(kit.system())),
+                    kit.system().deadLetters(), _ -> Optional.empty(), DEADLINE, kit.scheduler())),
             (_, _) -> Optional.of(decision),
             (url, text) -> told.complete(url + " " + text),
             InstantSource.system());

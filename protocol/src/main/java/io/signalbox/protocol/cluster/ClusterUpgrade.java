@@ -1,5 +1,6 @@
 package io.signalbox.protocol.cluster;
 
+import io.signalbox.protocol.audit.AuditNote;
 import java.util.List;
 
 /** Reads and raises the {@link FormatLevel} in the database. Methods block. */
@@ -13,6 +14,13 @@ public interface ClusterUpgrade {
     public Status {
       olderNodes = List.copyOf(olderNodes);
     }
+  }
+
+  /** Returns the audit entry of a raised level. */
+  static AuditNote auditNote(String tenant, String actor, int from, int to) {
+    return AuditNote.done(tenant, actor, "upgrade.finalize", "format-level")
+        .with("from", Integer.toString(from))
+        .with("to", Integer.toString(to));
   }
 
   Status status();

@@ -2,7 +2,6 @@ package io.signalbox.protocol.cluster;
 
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -10,31 +9,18 @@ import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
  * The newest format that this node may store or send. It is a copy of the level in the database,
- * which rises only when an operator finalizes an upgrade. A node reads every format up to {@link
- * #NEWEST} at any level. Thread-safe, and never blocks.
+ * which rises above {@link #OLDEST} only when an operator finalizes an upgrade. A node reads every
+ * format up to {@link #NEWEST} at any level. Thread-safe, and never blocks.
  */
 public final class FormatLevel implements Extension {
-  /** The level of release 0.4, which is the oldest that this release writes. */
-  public static final int PREVIOUS = 7;
+  /**
+   * The level of the last release, which is the oldest that can share a cluster with this one. A
+   * node raises an older database to it, so no code asks for this level or a lower one.
+   */
+  public static final int OLDEST = 12;
 
   /** The level of a new database and of a finalized upgrade. */
   public static final int NEWEST = 12;
-
-  /**
-   * A node of release 0.4 turns a feature off unless every member has the feature's cluster role,
-   * so this release has them all. Earlier releases lack some of them.
-   */
-  public static final List<String> ROLES_OF_PREVIOUS_RELEASE =
-      List.of(
-          "model-exchanges",
-          "local-calls",
-          "replays",
-          "relayed-questions",
-          "call-log",
-          "token-rates",
-          "pass-through",
-          "user-connections",
-          "chats");
 
   private static final ExtensionId<FormatLevel> ID =
       new ExtensionId<>() {
@@ -44,7 +30,7 @@ public final class FormatLevel implements Extension {
         }
       };
 
-  private final AtomicInteger level = new AtomicInteger(PREVIOUS);
+  private final AtomicInteger level = new AtomicInteger(OLDEST);
 
   FormatLevel() {}
 

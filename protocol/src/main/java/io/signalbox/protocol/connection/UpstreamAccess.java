@@ -3,7 +3,6 @@ package io.signalbox.protocol.connection;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.Optional;
@@ -80,13 +79,6 @@ public record UpstreamAccess(Optional<JsonNode> authentication, Optional<JsonNod
   public List<String> secrets() {
     var ofPolicy = sharedPolicy().flatMap(it -> secretOf(it.iterator().next()));
     return Stream.concat(ofPolicy.stream(), certificateSecret().stream()).toList();
-  }
-
-  /** Refuses the fields while a node of an earlier release, which ignores them, may run. */
-  public void requireSupport(FormatLevel level) {
-    if (!secrets().isEmpty()) {
-      level.require(9, tls.isPresent() ? "The field tls" : "The field authentication");
-    }
   }
 
   public void addTo(ObjectNode definition) {

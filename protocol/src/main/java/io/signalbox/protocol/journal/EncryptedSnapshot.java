@@ -14,20 +14,14 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 // The array only passes between an entity and the database.
 @SuppressWarnings("ArrayRecordComponent")
 public record EncryptedSnapshot(String manifest, byte[] box) {
-  /** The first format level whose nodes all read compressed snapshots. */
-  private static final int COMPRESSION_LEVEL = 12;
 
   private static final String COMPRESSED = "+deflate";
 
-  /** Encrypts a state in the form that the nodes of the format level can read. */
+  /** Encrypts a state in compressed form. */
   public static EncryptedSnapshot of(
-      Object state, SerializerWithStringManifest serializer, ContentCipher key, int formatLevel) {
-    String name = serializer.manifest(state);
-    byte[] bytes = serializer.toBinary(state);
-    return formatLevel >= COMPRESSION_LEVEL
-        ? new EncryptedSnapshot(
-            name + COMPRESSED, key.encrypt(DictionaryCompressor.compress(bytes)))
-        : new EncryptedSnapshot(name, key.encrypt(bytes));
+      Object state, SerializerWithStringManifest serializer, ContentCipher key) {
+    byte[] bytes = DictionaryCompressor.compress(serializer.toBinary(state));
+    return new EncryptedSnapshot(serializer.manifest(state) + COMPRESSED, key.encrypt(bytes));
   }
 
   /** Returns the logical name of the encrypted state. */

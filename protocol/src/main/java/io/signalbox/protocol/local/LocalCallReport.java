@@ -17,11 +17,10 @@ import java.util.Optional;
  *
  * @param calls the local calls of the reply, in order
  * @param results the results that are new in the request, which follow its last assistant message
- * @param rewritable always true, because a run of release 0.4 otherwise withholds a changed reply
+ * @param rewritable always true
  * @param denials the calls that guardrails have denied, by their index
- * @param approvers the people who may lift a denial, by its index. A run of release 0.4 ignores
- *     them, and so denies the call.
- * @param guardrails the rules of the guardrails that named those people
+ * @param approvers the people who may lift a denial, by its index. * @param guardrails the rules of
+ *     the guardrails that named those people
  */
 public record LocalCallReport(
     List<LocalToolCall> calls,

@@ -7,7 +7,6 @@ import com.typesafe.config.Config;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.Sent;
-import io.signalbox.protocol.cluster.FormatLevel;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,9 +15,7 @@ import java.io.OutputStream;
 import java.nio.BufferOverflowException;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
 import org.slf4j.Logger;
@@ -34,9 +31,6 @@ public final class NodeMessageSerializer extends SerializerWithStringManifest {
 
   /** The part of a frame that is left for addresses and the entity's id. */
   private static final int HEADER_BYTES = 8 * 1024;
-
-  /** Release 0.5 closes the connection on a larger frame, but it reads compressed messages. */
-  private static final int LEVEL_8_MAX_BYTES = 256 * 1024 - HEADER_BYTES;
 
   private final ExtendedActorSystem system;
   private final ObjectMapper mapper;
@@ -70,10 +64,7 @@ public final class NodeMessageSerializer extends SerializerWithStringManifest {
   @Override
   public byte[] toBinary(Object message) {
     try {
-      byte[] bytes = encode(message instanceof RefusalException it ? it.refusal() : message);
-      return bytes.length <= LEVEL_8_MAX_BYTES || FormatLevel.of(Adapter.toTyped(system)).atLeast(9)
-          ? bytes
-          : compress(bytes);
+      return encode(message instanceof RefusalException it ? it.refusal() : message);
     } catch (IOException e) {
       LOG.error("{} cannot be sent to another node.", manifest(message), e);
       // Pekko publishes a dropped message with its recipient only after this exception.
@@ -84,24 +75,16 @@ public final class NodeMessageSerializer extends SerializerWithStringManifest {
     }
   }
 
-  /** Encodes a message without compression, and fails as soon as it exceeds the limit. */
+  /** Encodes a message, and fails as soon as it exceeds the limit. */
   public byte[] encode(Object message) throws IOException {
     var buffer = new FrameBuffer(maxBytes);
     mapper.writeValue(buffer, message);
     return buffer.bytes.toByteArray();
   }
 
-  private static byte[] compress(byte[] bytes) throws IOException {
-    var buffer = new FrameBuffer(LEVEL_8_MAX_BYTES);
-    try (var out = new GZIPOutputStream(buffer)) {
-      out.write(bytes);
-    }
-    return buffer.bytes.toByteArray();
-  }
-
   @Override
   public Object fromBinary(byte[] bytes, String manifest) {
-    // No CBOR value begins with the first byte of gzip.
+    // Release 0.7 compresses until it notices a raised level. No CBOR value begins as gzip does.
     try (InputStream in =
         bytes[0] == 0x1f
             ? new GZIPInputStream(new ByteArrayInputStream(bytes))

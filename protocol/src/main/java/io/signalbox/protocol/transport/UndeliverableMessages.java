@@ -158,7 +158,7 @@ public final class UndeliverableMessages {
   }
 
   private static String describe(Object message) {
-    return "The message %s cannot be sent to another node, because it is too large or cannot be encoded. The request may have taken effect. Use smaller values, or ask the operator to finalize any upgrade or to raise signalbox.cluster.max-message-size."
+    return "The message %s cannot be sent to another node, because it is too large or cannot be encoded. The request may have taken effect. Use smaller values, or ask the operator to raise signalbox.cluster.max-message-size."
         .formatted(message.getClass().getSimpleName());
   }
 }

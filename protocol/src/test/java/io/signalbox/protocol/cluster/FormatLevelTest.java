@@ -7,12 +7,14 @@ import io.signalbox.protocol.RefusalException;
 import org.junit.jupiter.api.Test;
 
 class FormatLevelTest {
+  private static final int NEXT = FormatLevel.OLDEST + 1;
+
   private final FormatLevel level = new FormatLevel();
 
   @Test
   void aFeatureOfTheNewLevelIsRefusedWithTheRemedy() {
     assertThatExceptionOfType(RefusalException.class)
-        .isThrownBy(() -> level.require(FormatLevel.NEWEST, "The field x"))
+        .isThrownBy(() -> level.require(NEXT, "The field x"))
         .withMessageContainingAll(
             "The field x needs format level", "signalbox server upgrade finalize")
         .satisfies(it -> assertThat(it.refusal().code()).contains("upgrade_not_finalized"));
@@ -20,9 +22,9 @@ class FormatLevelTest {
 
   @Test
   void aLateReadingOfTheOldLevelDoesNotLowerIt() {
-    level.raiseTo(FormatLevel.NEWEST);
-    level.raiseTo(FormatLevel.PREVIOUS);
-    assertThat(level.atLeast(FormatLevel.NEWEST)).isTrue();
-    level.require(FormatLevel.NEWEST, "The field x");
+    level.raiseTo(NEXT);
+    level.raiseTo(FormatLevel.OLDEST);
+    assertThat(level.atLeast(NEXT)).isTrue();
+    level.require(NEXT, "The field x");
   }
 }

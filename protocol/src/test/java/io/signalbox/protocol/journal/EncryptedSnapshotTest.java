@@ -21,7 +21,7 @@ class EncryptedSnapshotTest {
 
   @Test
   void aSnapshotIsCompressedAndReadBack() throws Exception {
-    EncryptedSnapshot snapshot = EncryptedSnapshot.of(STATE, serializer, key, 12);
+    EncryptedSnapshot snapshot = EncryptedSnapshot.of(STATE, serializer, key);
 
     assertThat(snapshot.box().length).isLessThan(serializer.toBinary(STATE).length / 4);
     assertThat(snapshot.stateName()).isEqualTo("state");
@@ -29,11 +29,10 @@ class EncryptedSnapshotTest {
   }
 
   @Test
-  void untilAnUpgradeIsFinalizedItHasTheFormThatEarlierReleasesRead() throws Exception {
-    EncryptedSnapshot snapshot = EncryptedSnapshot.of(STATE, serializer, key, 11);
+  void anUncompressedSnapshotOfAnEarlierReleaseIsRead() throws Exception {
+    EncryptedSnapshot snapshot =
+        new EncryptedSnapshot("state", key.encrypt(serializer.toBinary(STATE)));
 
-    assertThat(serializer.fromBinary(key.decrypt(snapshot.box()), snapshot.manifest()))
-        .isEqualTo(STATE);
     assertThat(snapshot.decrypt(serializer, key)).isEqualTo(STATE);
   }
 }

@@ -207,7 +207,7 @@ record PolicySimulator(
     String run = request.run().id();
     Owner owner = request.run().startedBy().owner();
     var declared =
-        request.rules().tool(tool).map(it -> factsOf(request.rules()).content(it, arguments, true));
+        request.rules().tool(tool).map(it -> factsOf(request.rules()).content(it, arguments));
     ActionRow.Content content = declared.orElse(ActionRow.Content.NONE);
     return new ActionRow.Call(
         run, number, tool, "", owner, run, Optional.empty(), List.of(), content);

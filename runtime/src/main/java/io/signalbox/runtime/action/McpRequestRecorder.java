@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -62,10 +63,14 @@ public record McpRequestRecorder(Rows rows, InstantSource clock) implements McpR
 
     /** Replaces the queue in which this request has a place, if there is one. */
     void changeQueueOf(RunId request, UnaryOperator<McpRequestQueue> change);
+
+    /** Passes on the run to which release 0.5 invited this request, if any, and then forgets it. */
+    default void takeOldInvitation(Request request, Consumer<String> invite) {}
   }
 
   @Override
   public Optional<Earlier> begin(Request request, boolean onlyEqual) {
+    rows.takeOldInvitation(request, it -> invite(request, it));
     ActionRow own = rowOf(request, request.run().id());
     var query = new ActionQuery.Owed(own.call());
     Optional<String> invitation = Optional.of(own.call().content().arguments());

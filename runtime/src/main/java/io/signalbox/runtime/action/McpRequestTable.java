@@ -2,6 +2,7 @@ package io.signalbox.runtime.action;
 
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.action.McpRequestLog;
 import io.signalbox.protocol.action.McpRequestQueue;
 import io.signalbox.protocol.mcp.McpRunIds;
 import io.signalbox.runtime.action.ActionTable.Stored;
@@ -17,14 +18,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
  * Reads and changes the rows of MCP requests in the table {@code action}, and their queues. Methods
  * block.
+ *
+ * @param hasOldInvitations whether {@code owed_answer} had rows at the start. Release 0.5 stored
+ *     only a digest of the request there, so a row moves to {@code action} when its request is
+ *     repeated.
  */
-public record McpRequestTable(Database database, ContentKeyStore keys, ActionStore store)
+public record McpRequestTable(
+    Database database, ContentKeyStore keys, ActionStore store, boolean hasOldInvitations)
     implements McpRequestRecorder.Rows {
   private static final String OWED =
       """
@@ -48,6 +55,40 @@ public record McpRequestTable(Database database, ContentKeyStore keys, ActionSto
       order by at desc limit 20
       """
           .formatted(ActionTable.EFFECTIVE);
+
+  private static final String DELETE_OLD_INVITATIONS =
+      """
+      delete from owed_answer o where since < now() - interval '30 days' or exists (
+        select from action a where (a.tenant, a.run) = (o.tenant, o.run) and invitation is not null)
+      """;
+
+  /** Opens the table, and deletes the invitations of release 0.5 that have expired or moved. */
+  public static McpRequestTable open(Database database, ContentKeyStore keys, ActionStore store) {
+    boolean hasOldInvitations =
+        database.callOrRefuse(
+            connection -> {
+              Sql.update(connection, DELETE_OLD_INVITATIONS);
+              return Sql.exists(connection, "select from owed_answer limit 1");
+            });
+    return new McpRequestTable(database, keys, store, hasOldInvitations);
+  }
+
+  @Override
+  public void takeOldInvitation(McpRequestLog.Request request, Consumer<String> invite) {
+    if (!hasOldInvitations) {
+      return;
+    }
+    String from =
+        " from owed_answer where tenant = ? and call = ? and since > now() - interval '30 days'";
+    Object[] key = {request.run().tenant(), request.key()};
+    Optional<String> run =
+        database.callOrRefuse(
+            it -> Sql.first(it, "select run" + from, row -> row.getString("run"), key));
+    if (run.isPresent()) {
+      invite.accept(run.get());
+      database.callOrRefuse(it -> Sql.update(it, "delete" + from, key));
+    }
+  }
 
   @Override
   public String digest(String key) {

@@ -1,7 +1,6 @@
 package io.signalbox.runtime.catalog;
 
 import io.signalbox.protocol.Sent;
-import io.signalbox.protocol.cluster.FormatLevel;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,14 +43,12 @@ public record CatalogChangeAnnouncer(ActorSystem<?> system) {
   /** Blocks until every reachable node has answered or is late. */
   void announce(String tenant) {
     Cluster cluster = Cluster.get(system);
-    if (FormatLevel.of(system).atLeast(9)) {
-      StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
-          .filter(it -> !it.address().equals(system.address()))
-          .filter(it -> !cluster.state().getUnreachable().contains(it))
-          .map(it -> ask(it, tenant).exceptionally(_ -> Done.getInstance()))
-          .toList()
-          .forEach(CompletableFuture::join);
-    }
+    StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
+        .filter(it -> !it.address().equals(system.address()))
+        .filter(it -> !cluster.state().getUnreachable().contains(it))
+        .map(it -> ask(it, tenant).exceptionally(_ -> Done.getInstance()))
+        .toList()
+        .forEach(CompletableFuture::join);
   }
 
   private CompletableFuture<Done> ask(Member node, String tenant) {

@@ -112,7 +112,6 @@ final class McpServerRepository {
     return syncTools(connection, tenant, server);
   }
 
-  /** Release 0.4 cannot check the forms of accounts, so none is recorded below format level 8. */
   static Done recordAccountOffer(
       Connection connection,
       String tenant,
@@ -132,8 +131,8 @@ final class McpServerRepository {
     Sql.update(connection, delete, tenant, server, principal);
     String insert =
         """
-        insert into mcp_account_offer select ?, ?, ?, ?::json from format_level where level >= 8
-          and (select count(*) from mcp_account_offer where tenant = ? and server = ?) < %d
+        insert into mcp_account_offer select ?, ?, ?, ?::json
+        where (select count(*) from mcp_account_offer where tenant = ? and server = ?) < %d
         """
             .formatted(MAX_PENDING_ACCOUNTS);
     if (!unaccepted.isEmpty()) {

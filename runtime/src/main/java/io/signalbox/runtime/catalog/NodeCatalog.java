@@ -61,7 +61,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -93,7 +92,6 @@ public final class NodeCatalog {
   final AuthorRightsMonitor authors;
   final WorkflowCredentialCache credentials;
   final ReferenceGraphLoader references;
-  final BiConsumer<Integer, String> requireFormat;
 
   private final DefinitionCache definitions;
   private final Duration refreshInterval;
@@ -105,7 +103,6 @@ public final class NodeCatalog {
    * @param builtins the tools that exist without being deployed
    * @param reader validates definitions against the operator's restrictions
    * @param keys encrypts the values of secrets
-   * @param requireFormat refuses a feature while the cluster is below its format level
    */
   public NodeCatalog(
       Database database,
@@ -114,9 +111,7 @@ public final class NodeCatalog {
       DryRunner dryRunner,
       ContentKeyStore keys,
       Predicate<String> isConfiguredSecret,
-      Duration refreshInterval,
-      BiConsumer<Integer, String> requireFormat) {
-    this.requireFormat = requireFormat;
+      Duration refreshInterval) {
     this.database = database;
     this.reader = reader;
     this.isConfiguredSecret = isConfiguredSecret;

@@ -4,17 +4,20 @@ import io.signalbox.protocol.cluster.UpgradeReport;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * The changes of behaviour that the upgrade check reports. Every remedy must work before the
- * upgrade is finalized. The names are stable codes.
- */
+/** The changes of behaviour that the upgrade check reports. The names are stable codes. */
 public enum UpgradeFinding {
   SETTING_INVALID(
       "A node of this release refuses to start with these settings.",
       "Correct them, and run the check again."),
+  OLDER_NODES_RUNNING(
+      "A node of this release refuses to start beside these nodes, which run a release before 0.7.",
+      "Stop all nodes for the upgrade. To avoid downtime, upgrade them to 0.7 first."),
+  FORMAT_LEVEL_RISES(
+      "The first node of this release finalizes the upgrade when it starts. There is then no way back to a release before 0.7, except with a backup. Requests that were refused with upgrade_not_finalized then succeed. A session stores the original of a redacted message, so its replies show values instead of pseudonyms.",
+      "Back up the database first. To keep the way back open for a while, upgrade to 0.7 first."),
   DATABASE_TOO_OLD(
       "The definitions and keys of a release before 0.5 cannot be checked until the database is migrated.",
-      "Take the steps for your release in docs/reference/releases.md. Run the check again once the first new node has started, and before you finalize."),
+      "Take the steps for your release in docs/reference/releases.md. To have them checked, upgrade to 0.7 first, and run the check again before you finalize."),
   DEFINITION_UNREADABLE(
       "This release cannot read these definitions, so they stop working. An unreadable rule freezes its tenant.",
       "Save a corrected version of each one, or delete it."),
@@ -46,7 +49,7 @@ public enum UpgradeFinding {
       "An approval that expires with too few votes now returns the decision expire instead of approve.",
       "Handle that decision, or lower the quorum."),
   LISTEN_GETS_EARLIER_EVENTS(
-      "Once the upgrade is finalized, these tasks also get the matching events that were published earlier in their run.",
+      "These tasks now also get the matching events that were published earlier in their run.",
       "If a task must get only later events, correlate on a value that the earlier ones lack, such as the ID of the question."),
   FIRST_TOKEN_LIMITS_ANSWER(
       "These models have needed longer than their route's firstToken for a whole answer, and have not been seen to stream. If a model cannot stream or is slow to begin, such a call now fails over.",
@@ -64,7 +67,7 @@ public enum UpgradeFinding {
       "The tool policy.scan applies more policies, so these definitions get more findings.",
       "Turn off the unwanted ones, as examples/compliance/policies.md describes."),
   CHANNEL_GETS_PROBLEMS(
-      "Once the upgrade is finalized, the channels for a team's budget warnings also get a message for each of its problems.",
+      "The channels for a team's budget warnings now also get a message for each of its problems.",
       "Let a webhook's receiver accept the type problem.opened, or remove the channel from warn.channels."),
   PROXY_APPLIES_TO_COMMANDS(
       "Commands, connectors and the tools of connectors now follow the proxy variables of their machines.",

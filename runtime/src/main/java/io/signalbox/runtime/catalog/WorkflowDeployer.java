@@ -18,12 +18,9 @@ import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.catalog.Catalog.Saved;
 import io.signalbox.protocol.catalog.WorkflowCatalog;
 import io.signalbox.protocol.connection.CredentialReservation;
-import io.signalbox.protocol.connection.UpstreamAccess;
-import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.SettingsType;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
-import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.Slip;
@@ -32,8 +29,6 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.ArgumentSchemaValidator;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
-import io.signalbox.runtime.definition.EditableData;
-import io.signalbox.runtime.definition.RejectionRule;
 import io.signalbox.runtime.delegation.DefinitionDelegationCheck;
 import io.signalbox.runtime.delegation.DefinitionDelegationCheck.Finding;
 import io.signalbox.runtime.delegation.DefinitionReach;
@@ -168,28 +163,6 @@ final class WorkflowDeployer {
     return definition;
   }
 
-  /** A node of the previous release could not run a definition with a field that it lacks. */
-  private static WorkflowDefinition readStorable(NodeCatalog node, Principal by, String text) {
-    WorkflowDefinition definition = readDeployable(node.reader, by, text);
-    if (definition.steps().values().stream().anyMatch(RejectionRule::isDeclared)) {
-      node.requireFormat.accept(9, "The field " + RejectionRule.FIELD);
-    }
-    if (definition.steps().values().stream().anyMatch(EditableData::isOffered)) {
-      node.requireFormat.accept(9, "An approval with data");
-    }
-    for (WorkflowStep step : definition.steps().values()) {
-      if (step.task() instanceof WorkflowTask.Call call && call.with().has("approval")) {
-        node.requireFormat.accept(11, "The approval of a call");
-      }
-      if (step.task() instanceof WorkflowTask.Call call
-          && Set.of(CallKind.HTTP, CallKind.OPENAPI, CallKind.A2A).contains(call.kind())
-          && UpstreamAccess.ofCall(call.with()).anyMatch(it -> it.tls().isPresent())) {
-        node.requireFormat.accept(9, "The field tls");
-      }
-    }
-    return definition;
-  }
-
   private static String missingPermission(String namespace) {
     return "This needs the permission " + WRITE_PERMISSION + " in the namespace " + namespace + ".";
   }
@@ -260,7 +233,7 @@ final class WorkflowDeployer {
    * sending it again needs no further rights.
    */
   static Saved deploy(CatalogOperation operation, Principal by, String text) {
-    WorkflowDefinition definition = readStorable(operation.node(), by, text);
+    WorkflowDefinition definition = readDeployable(operation.node().reader, by, text);
     List<Finding> findings = check(operation.node(), by, definition);
     ResourceId id = ResourceId.workflow(definition.ref().namespace(), definition.ref().name());
     TenantRules rules = Blocking.join(operation.node().catalogs.load(by.tenant())).rules();
@@ -326,7 +299,7 @@ final class WorkflowDeployer {
             .map(it -> it.source())
             .filter(text.replace(AUTO_VERSION, "0.0." + last)::equals)
             .orElse(text.replace(AUTO_VERSION, "0.0." + (last + 1)));
-    return store(connection, by, numbered, readStorable(node, by, numbered), findings);
+    return store(connection, by, numbered, readDeployable(node.reader, by, numbered), findings);
   }
 
   private static Saved store(
@@ -368,7 +341,7 @@ final class WorkflowDeployer {
    * it.
    */
   static Saved stage(CatalogOperation operation, Principal by, String text, boolean isRunnable) {
-    WorkflowDefinition definition = readStorable(operation.node(), by, text);
+    WorkflowDefinition definition = readDeployable(operation.node().reader, by, text);
     requireAllowed(definition, check(operation.node(), by, definition));
     Database database = isRunnable ? operation.database() : operation.database().withoutCommits();
     return Blocking.join(database.call(it -> storeDeleted(it, by, definition)));

@@ -5,7 +5,6 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.blob.BlobStore;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.event.EventBacklog;
 import io.signalbox.protocol.event.EventCommand;
@@ -105,8 +104,7 @@ public final class EventRouter {
     this.context = context;
     this.timers = timers;
     this.settings = settings;
-    this.tables =
-        new EventStore(database, definitions, settings, FormatLevel.of(context.getSystem()));
+    this.tables = new EventStore(database, definitions, settings);
     this.dispatcher = new EventDispatcher(context, definitions, blobs, settings);
     // A result may be a second old when the timer fires, so the queries look that far ahead.
     String deliveries =

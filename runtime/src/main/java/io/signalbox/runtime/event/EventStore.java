@@ -5,7 +5,6 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.ValidationError;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.EventCommand;
@@ -45,12 +44,9 @@ final class EventStore {
   private final Database database;
   private final DefinitionCache definitions;
   private final EventSettings settings;
-  private final FormatLevel level;
   private final EventTrigger.Cache triggers = new EventTrigger.Cache();
 
-  EventStore(
-      Database database, DefinitionCache definitions, EventSettings settings, FormatLevel level) {
-    this.level = level;
+  EventStore(Database database, DefinitionCache definitions, EventSettings settings) {
     this.database = database;
     this.definitions = definitions;
     this.settings = settings;
@@ -119,15 +115,9 @@ final class EventStore {
                   part ->
                       database.callBlocking(
                           connection ->
-                              PublicationWriter.publish(
-                                  connection, part, scheduled, settings, keepsEvents())));
+                              PublicationWriter.publish(connection, part, scheduled, settings)));
             },
             database.threads());
-  }
-
-  /** Release 0.5 forgets that a run has taken an event, so a later task would get it again. */
-  private boolean keepsEvents() {
-    return level.atLeast(9);
   }
 
   /**
@@ -253,7 +243,7 @@ final class EventStore {
   private Reply resend(Connection connection, String tenant, String id) throws SQLException {
     Optional<DeadLetterTable.Undelivered> letter =
         DeadLetterTable.findEvent(connection, tenant, id);
-    if (letter.isPresent() && keepsEvents()) {
+    if (letter.isPresent()) {
       Arrival arrival = new Arrival(tenant, letter.get().event(), letter.get().emitter());
       Optional<String> run = letter.get().run();
       if (!EventInbox.keepFor(connection, arrival, run)) {
@@ -315,8 +305,7 @@ final class EventStore {
         Connection connection,
         List<EventCommand.Publish> requested,
         Map<String, List<EventTrigger>> scheduled,
-        EventSettings settings,
-        boolean keeps)
+        EventSettings settings)
         throws SQLException {
       List<EventCommand.Publish> publications = HookTables.withoutRepeats(connection, requested);
       List<Arrival> arrivals = new ArrayList<>();
@@ -328,18 +317,18 @@ final class EventStore {
       }
 
       List<Arrival> named = EventInbox.separateAudiences(connection, arrivals);
-      List<Arrival> inserted = EventInbox.insertNew(connection, named, keeps);
+      List<Arrival> inserted = EventInbox.insertNew(connection, named, true);
       if (inserted.size() < named.size()
           && !EventInbox.separateAudiences(connection, named).equals(named)) {
         // A concurrent publication has taken an ID. Starting again keeps the events in order.
         connection.rollback();
-        return publish(connection, requested, scheduled, settings, keeps);
+        return publish(connection, requested, scheduled, settings);
       }
       if (inserted.size() < named.size()
           && !EventInbox.findHeld(connection, named, false).isEmpty()) {
         connection.rollback();
         EventInbox.displaceHeld(connection, named);
-        return publish(connection, requested, scheduled, settings, keeps);
+        return publish(connection, requested, scheduled, settings);
       }
       DeliveryCollector collector = new DeliveryCollector(connection, settings);
       collector.add(TriggerMatcher.find(connection, inserted, scheduled));

@@ -1,7 +1,6 @@
 package io.signalbox.runtime.retention;
 
 import com.google.common.collect.Lists;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
@@ -199,8 +198,7 @@ public final class RetentionService {
   }
 
   private boolean compactTombstones(Connection connection) throws SQLException {
-    return FormatLevel.of(system).atLeast(9)
-        && TombstoneCompactor.compactBatch(connection, settings.batch()) == settings.batch();
+    return TombstoneCompactor.compactBatch(connection, settings.batch()) == settings.batch();
   }
 
   private Duration measureBacklog() {
@@ -407,8 +405,7 @@ public final class RetentionService {
   /**
    * Reduces a deleted and purged run, session or conversation to the journal row of its deletion.
    * The view {@code deletion_record} reads the chain head and the audit entry from that row. No
-   * hashed byte changes, so checkpoints stay valid and earlier damage stays visible. Needs format
-   * level 9.
+   * hashed byte changes, so checkpoints stay valid and earlier damage stays visible.
    */
   private static final class TombstoneCompactor {
     /**
@@ -428,8 +425,7 @@ public final class RetentionService {
       """;
 
     /** Finds a row if {@link #compactBatch} has work. */
-    static final String HAS_WORK =
-        "select 1 " + COMPACTABLE + " and (select level from format_level) >= 9 limit 1";
+    static final String HAS_WORK = "select 1 " + COMPACTABLE + " limit 1";
 
     private static final String COMPACT =
         """

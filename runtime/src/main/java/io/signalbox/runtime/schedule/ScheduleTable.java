@@ -32,7 +32,7 @@ public final class ScheduleTable {
       """
           .formatted(VERSION.formatted("schedule"));
 
-  /** The endless claim also stops the nodes of the previous release, which know no pause. */
+  /** The endless claim keeps every node from starting the schedule. */
   private static final String PAUSE =
       "update schedule set paused_at = coalesce(paused_at, now()), claimed_until = 'infinity' where tenant = ? and ";
 

@@ -113,7 +113,6 @@ public final class ClusterPoller {
     Behavior<Message> receiver =
         Behaviors.receiveMessage(it -> receive(it, rankOf(cluster.selfMember()), NodeClock.now()));
     ActorRef<Message> self = system.systemActorOf(receiver, NAME, Props.empty());
-    // A topic reaches only its subscribers, so the nodes of release 0.5 get no message.
     ActorRef<Topic.Command<Message>> topic =
         system.systemActorOf(Topic.create(Message.class, NAME), NAME + "-topic", Props.empty());
     topic.tell(Topic.subscribe(self));

@@ -57,9 +57,6 @@ final class LostModelCallProjection {
   private static final Logger LOG = LoggerFactory.getLogger(LostModelCallProjection.class);
   private static final int FETCH_SIZE = 8;
 
-  /** A node of release 0.4 would not withdraw the entry of a cancelled call that it ends. */
-  private static final String LOGS_CANCELLED = "select true from format_level where level >= 8";
-
   /** The text search only spares parsing the rows that cannot have the wanted event. */
   private static final String EARLIER_ROWS =
       """
@@ -127,9 +124,6 @@ final class LostModelCallProjection {
       throws SQLException {
     List<LostCall> calls = new ArrayList<>();
     for (Loss loss : losses) {
-      if (loss.isCancelled() && !Sql.exists(connection, LOGS_CANCELLED)) {
-        continue;
-      }
       String id = loss.row().persistenceId();
       var cipher = keys.lookUp(connection, List.of(id)).ciphers().get(id);
       var history = new History(connection, loss, Optional.ofNullable(cipher));

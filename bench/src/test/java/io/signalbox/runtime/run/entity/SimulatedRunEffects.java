@@ -25,7 +25,7 @@ record SimulatedRunEffects(SimulatedCluster cluster, SimulatedRun run) {
           cluster.tell(it.parent(), new RunCommand.Performed(it.key(), it.attempt(), it.outcome()));
       case RunEffect.FindChild it -> find(it);
       case RunEffect.StartChild order -> {
-        var it = order.forFormat(true);
+        var it = order.withRetryRepeated();
         ask(
             it,
             replyTo -> start(it, replyTo),

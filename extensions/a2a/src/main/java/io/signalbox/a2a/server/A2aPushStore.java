@@ -46,8 +46,8 @@ public record A2aPushStore(ExtensionContext node) {
         from a2a_push p join run_view r on r.tenant = p.tenant and r.id = p.task,
           lateral (select case when r.ended_at is not null then r.status else (
             select coalesce(string_agg(a.id, ' ' order by a.id), (
-              select 'connection' from run_view w, format_level f
-              where w.tenant = p.tenant and w.ended_at is null and starts_with(w.id, p.task) and f.level >= 8
+              select 'connection' from run_view w
+              where w.tenant = p.tenant and w.ended_at is null and starts_with(w.id, p.task)
                 and jsonb_path_exists(w.waiting_for, '$[*] ? (@ starts with "connection ")') limit 1), '')
             from approval_view a
             where a.tenant = p.tenant and a.status = 'open' and starts_with(a.run, p.task)) end) n (news)

@@ -103,11 +103,10 @@ public final class ProblemTable {
       """
           .formatted(UnfinishedRunTable.count("problem_occurrence"));
 
-  /** Nodes of release 0.5 cannot read the notice, so it needs format level 9. */
   private static final String TAKE_NOTICE =
       """
       update problem p set notice_due = false
-      where id = ? and notice_due and state = 'open' and (select level >= 9 from format_level)
+      where id = ? and notice_due and state = 'open'
       """
           + RETURNING;
 

@@ -217,7 +217,7 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
     }
   }
 
-  /** The steps before it can outlast the claim, so it names its fault. Release 0.5 ignores that. */
+  /** The steps before it can outlast the claim, so it names its fault. */
   private void sendRetry(RunId run, Optional<String> from, Instant faultedAt) {
     Optional<Instant> at = Optional.of(faultedAt);
     if (join(modules.runs().get(run)).endedAt().equals(at)) {

@@ -11,7 +11,6 @@ import io.signalbox.http.core.Paging;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.Urgency;
-import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessLevel;
@@ -97,9 +96,6 @@ public record AccessSettingsRoutes(ModuleClients modules, AuditArchive audit, In
     if (QueryParameters.flag(call, "dryRun")) {
       ObjectNode losses = preview(call, roles, settings);
       return ApiResponse.ok(toJson(settings).<ObjectNode>setAll(losses));
-    }
-    if (settings.defaults().isPresent()) {
-      new ResourceContext(call, modules).formatLevel().require(12, "The field defaults");
     }
     return Blocking.await(store(call, settings));
   }

@@ -19,7 +19,6 @@ import io.signalbox.protocol.access.TeamBudget;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -135,9 +134,6 @@ public record TeamKind() implements ResourceKind<Team> {
   @Override
   public Catalog.Saved store(ResourceContext context, String name, Team team) {
     ApiCall call = context.call();
-    if (!team.allowances().keySet().stream().allMatch(PERSON.asMatchPredicate())) {
-      FormatLevel.of(context.modules().quotas().system()).require(8, "The cap of a service");
-    }
     List<String> fixed = new ArrayList<>();
     if (call.isLimitedToOwn()) {
       if (!call.caller().membership().led().contains(name)) {

@@ -71,12 +71,6 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
           "An agent can use only what its author may use: /%s needs the permission %s. Ask an administrator for the permission, or change the definition."
               .formatted(missing.get().field(), missing.get().permission()));
     }
-    if (!agent.abilities().messageSessions().isEmpty()) {
-      context.formatLevel().require(9, "The field messageSessions");
-    }
-    if (agent.limits().modelCalls() > 100) {
-      context.formatLevel().require(11, "A value of limits.modelCalls above 100");
-    }
     agent.abilities().guardrails().forEach(it -> context.find("guardrail", it));
     return context.save(catalog -> catalog.putAgent(author, agent));
   }

@@ -84,18 +84,6 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
 
   @Override
   public Catalog.Saved store(ResourceContext context, String name, McpServerDefinition server) {
-    context.requireActionSupport(
-        server.tools().values().stream().flatMap(it -> it.action().stream()));
-    if (server.tools().values().stream().anyMatch(it -> it.failsWhen().isPresent())) {
-      context.formatLevel().require(9, "The field failsWhen");
-    }
-    if (server.tools().values().stream().anyMatch(it -> it.taint().isPresent())) {
-      context.formatLevel().require(10, "The field taint of an imported tool");
-    }
-    server.waitWhileDown().ifPresent(_ -> context.formatLevel().require(9, "waitWhileDown"));
-    if (server.reach() instanceof McpTransportConfig.Http http && http.tls().isPresent()) {
-      context.formatLevel().require(9, "The field tls");
-    }
     secrets.require(context.call(), server.reach().secretReferences());
     ConnectionTarget.of(name, server.reach())
         .ifPresent(it -> UserAuthenticationCheck.require(context, secrets, it));

@@ -124,13 +124,6 @@ public record ToolKind(
 
   @Override
   public Catalog.Saved store(ResourceContext context, String name, ToolDefinition tool) {
-    context.requireActionSupport(tool.action().stream());
-    UpstreamAccess.of(tool.config()).requireSupport(context.formatLevel());
-    tool.waitWhileDown().ifPresent(_ -> context.formatLevel().require(9, "waitWhileDown"));
-    tool.failsWhen().ifPresent(_ -> context.formatLevel().require(9, "The field failsWhen"));
-    if (!tool.trust().directories().isEmpty()) {
-      context.formatLevel().require(9, "A directory in knownRecipients");
-    }
     ConnectionTarget.of(tool)
         .ifPresent(it -> UserAuthenticationCheck.require(context, secrets, it));
     Optional<String> twin = findGuardedTwin(context, tool);

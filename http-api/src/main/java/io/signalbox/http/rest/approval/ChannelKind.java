@@ -44,7 +44,6 @@ public record ChannelKind(SecretUseCheck secrets) implements ResourceKind<Notifi
 
   @Override
   public Catalog.Saved store(ResourceContext context, String name, NotificationChannel channel) {
-    UpstreamAccess.of(channel.config()).requireSupport(context.formatLevel());
     secrets.require(context.call(), channel.secretNames());
     return ResourceKind.super.store(context, name, channel);
   }

@@ -81,7 +81,6 @@ public record ProviderKind(ConnectionDirectory directory)
           "The provider '%s' has a key or an address in the gateway's settings or environment, which take precedence. Remove them there and restart, or choose another name."
               .formatted(name));
     }
-    provider.access().requireSupport(context.formatLevel());
     new SecretUseCheck(directory).require(context.call(), provider.secrets());
     var refusal = directory.findIdentityRefusal(context.call().tenant(), provider);
     if (refusal.isPresent()) {

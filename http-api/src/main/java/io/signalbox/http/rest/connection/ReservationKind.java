@@ -48,7 +48,6 @@ public record ReservationKind() implements ResourceKind<CredentialReservation> {
           "A lead may reserve only secrets named team-TEAM--NAME for a team that it leads, and not '%s'."
               .formatted(name));
     }
-    context.formatLevel().require(9, "A reservation");
     context.requireRoom(name(), name, MAX_RESERVATIONS, MAX_PER_TEAM);
     List<CredentialUse> uses =
         Blocking.await(

@@ -9,7 +9,6 @@ import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.TeamNames;
 import io.signalbox.protocol.catalog.Catalog;
-import io.signalbox.protocol.connection.UpstreamAccess;
 import io.signalbox.protocol.guardrail.DetectorCatalog;
 import io.signalbox.protocol.guardrail.DetectorSpec;
 import io.signalbox.protocol.guardrail.Guardrail;
@@ -42,7 +41,6 @@ public record GuardrailKind(DetectorCatalog detectors, SecretUseCheck secrets)
     Map<String, DetectorSpec> specs = detectors.specs();
     List<String> named = new ArrayList<>();
     for (var check : guardrail.checks()) {
-      UpstreamAccess.of(check.options()).requireSupport(context.formatLevel());
       named.addAll(Objects.requireNonNull(specs.get(check.detector())).secrets(check.options()));
     }
     secrets.require(context.call(), named);

@@ -61,7 +61,6 @@ public record ModelRouteKind(ConnectionDirectory directory) implements ResourceK
 
   @Override
   public Catalog.Saved store(ResourceContext context, String name, ModelRoute route) {
-    route.timeout().ifPresent(_ -> context.formatLevel().require(9, "The timeout of a route"));
     var secrets = route.models().stream().flatMap(it -> it.secretHeaders().values().stream());
     new SecretUseCheck(directory).require(context.call(), secrets.toList());
     return ResourceKind.super.store(context, name, route);

@@ -29,14 +29,6 @@ import java.util.regex.Pattern;
 public record PolicyKind() implements ResourceKind<Policy> {
   static final String NAME = "policy";
 
-  /** Release 0.4 cannot compile such a condition. */
-  private static final Pattern HISTORY =
-      Pattern.compile("(?s)\\bhistory\\b.*\\.\\s*(count|sum)\\s*\\(");
-
-  /** Release 0.5 lacks this variable. */
-  private static final Pattern ACTION =
-      Pattern.compile("(?<![\\w.])action\\s*(\\.\\s*(amount|unit)\\b|\\[)|\\bin\\s+action\\b");
-
   /**
    * A comparison that never holds for an HTTP call, although workflows spell their calls that way.
    */
@@ -58,17 +50,7 @@ public record PolicyKind() implements ResourceKind<Policy> {
 
   @Override
   public Catalog.Saved store(ResourceContext context, String name, Policy policy) {
-    if (policy.rules().stream().flatMap(it -> it.when().stream()).anyMatch(HISTORY.asPredicate())) {
-      context.formatLevel().require(8, "A condition with history");
-    }
-    if (policy.rules().stream().flatMap(it -> it.tools().stream()).anyMatch(TaskCall::isName)) {
-      context.formatLevel().require(9, "A rule for HTTP calls or processes");
-    }
-    if (policy.rules().stream().flatMap(it -> it.when().stream()).anyMatch(ACTION.asPredicate())) {
-      context.formatLevel().require(9, "A condition with action");
-    }
     for (Policy.Fact fact : policy.facts().values()) {
-      context.formatLevel().require(12, "A policy with facts");
       // The gateway reads a fact on behalf of the policy's author, whoever makes the call.
       String permission = "tool:" + fact.tool() + ":call";
       if (!context.call().caller().rights().allowsInAnyNamespace(permission)) {

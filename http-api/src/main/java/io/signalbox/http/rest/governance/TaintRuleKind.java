@@ -3,9 +3,7 @@ package io.signalbox.http.rest.governance;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.rest.agent.ToolTaintParser;
 import io.signalbox.http.rest.resource.ResourceAccess;
-import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
-import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.policy.EffectPlanParser;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.support.json.JsonFieldReader;
@@ -84,14 +82,6 @@ public record TaintRuleKind() implements ResourceKind<TaintRule> {
         taint,
         plan,
         routineCommands);
-  }
-
-  @Override
-  public Catalog.Saved store(ResourceContext context, String name, TaintRule rule) {
-    if (List.of(rule.onSteered(), rule.ruleOfTwo()).contains(Optional.of("confirm"))) {
-      context.formatLevel().require(9, "The action confirm");
-    }
-    return ResourceKind.super.store(context, name, rule);
   }
 
   private static List<String> parseRoutineCommands(JsonFieldReader fields) {

@@ -13,7 +13,6 @@ import io.signalbox.http.core.Urgency;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.cluster.Drain;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.platform.BuildInfo;
 import java.time.Duration;
@@ -126,7 +125,8 @@ public record ClusterRoutes(ActorSystem<?> system, Duration timeout) {
       entry.put("status", member.status().toString().toLowerCase(Locale.ROOT));
       entry.put("reachable", !state.getUnreachable().contains(member));
       entry.put("version", member.appVersion().toString());
-      Predicate<String> isCurrent = it -> !FormatLevel.ROLES_OF_PREVIOUS_RELEASE.contains(it);
+      // Release 0.7 also announces nine roles that have no meaning.
+      Predicate<String> isCurrent = it -> it.matches("runtime|agents|api|dc-.*");
       entry.set("roles", Json.tree(member.getRoles().stream().filter(isCurrent).toList()));
     }
     ArrayNode shards = body.putArray("shards");

@@ -7,7 +7,6 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.Urgency;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.cluster.ClusterUpgrade;
 import io.signalbox.protocol.cluster.FormatLevel;
@@ -37,9 +36,7 @@ public record UpgradeRoutes(ClusterUpgrade upgrade, AuditTrail audit) {
     int before = upgrade.finalizeUpgrade();
     if (before < FormatLevel.NEWEST) {
       audit.recordChange(
-          AuditNote.done(call.tenant(), call.caller().id(), "upgrade.finalize", "format-level")
-              .with("from", Integer.toString(before))
-              .with("to", Integer.toString(FormatLevel.NEWEST)));
+          ClusterUpgrade.auditNote(call.tenant(), call.caller().id(), before, FormatLevel.NEWEST));
     }
     return status(call);
   }

@@ -11,9 +11,7 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.connection.StoredSecret;
-import io.signalbox.protocol.tool.ActionDeclaration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -28,23 +26,9 @@ public record ResourceContext(ApiCall call, ModuleClients modules) {
     return call.tenant();
   }
 
-  /** Refuses identities and amounts while a node that ignores them may still run. */
-  public void requireActionSupport(Stream<ActionDeclaration> declared) {
-    for (ActionDeclaration it : declared.toList()) {
-      if (it.unit().isPresent() || it.name().isPresent()) {
-        formatLevel().require(9, "The unit or the name of an action");
-      }
-      formatLevel().require(8, "The field " + ActionDeclaration.FIELD);
-    }
-  }
-
   /** Returns whether the tenant has turned on the safe defaults. */
   public boolean hasSafeDefaults() {
     return join(modules.catalog().roles(tenant())).hasSafeDefaults();
-  }
-
-  public FormatLevel formatLevel() {
-    return FormatLevel.of(modules.quotas().system());
   }
 
   /** Finds a resource that the caller may see, or fails with 404. */

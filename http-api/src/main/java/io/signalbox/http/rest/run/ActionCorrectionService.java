@@ -14,7 +14,6 @@ import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.audit.GateReply;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.RunView;
@@ -74,7 +73,6 @@ record ActionCorrectionService(ModuleClients modules, ActionLog actions) {
   private Action store(
       ApiCall call, Action action, ActionCorrection.Verdict verdict, String reason) {
     var system = modules.quotas().system();
-    FormatLevel.of(system).require(9, "Correcting an action");
     if (reason.length() > MAX_REASON_LENGTH) {
       throw ProblemException.invalid(
           "The reason may have at most " + MAX_REASON_LENGTH + " characters.");

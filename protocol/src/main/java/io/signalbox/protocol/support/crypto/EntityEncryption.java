@@ -55,10 +55,8 @@ public final class EntityEncryption {
   }
 
   /** Encrypts a snapshot for storage if the entity has a key. */
-  public Object encrypt(Object snapshot, SerializerWithStringManifest serializer, int formatLevel) {
-    return cipher.isEmpty()
-        ? snapshot
-        : EncryptedSnapshot.of(snapshot, serializer, cipher.get(), formatLevel);
+  public Object encrypt(Object snapshot, SerializerWithStringManifest serializer) {
+    return cipher.isEmpty() ? snapshot : EncryptedSnapshot.of(snapshot, serializer, cipher.get());
   }
 
   /** Decrypts a snapshot if it is encrypted. */

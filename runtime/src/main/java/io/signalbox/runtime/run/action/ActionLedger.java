@@ -75,19 +75,12 @@ public final class ActionLedger {
       return new Facts(key, rows, settled, overflowed, details, other);
     }
 
-    /**
-     * Returns what the record keeps of a call's arguments.
-     *
-     * @param namesFields whether the identity's digest covers its pointers, which release 0.5 would
-     *     not find
-     */
-    public ActionRow.Content content(ToolDefinition tool, JsonNode arguments, boolean namesFields) {
+    /** Returns what the record keeps of a call's arguments. */
+    public ActionRow.Content content(ToolDefinition tool, JsonNode arguments) {
       List<ActionLineage.Identity> identities = lineage.identitiesOf(tool, arguments);
       return new ActionRow.Content(
           digest(tool.name(), arguments),
-          identities.stream()
-              .findFirst()
-              .map(it -> digest(it.tool(), namesFields ? it.named() : it.values())),
+          identities.stream().findFirst().map(it -> digest(it.tool(), it.named())),
           tool.action().flatMap(it -> it.amountOf(arguments)),
           tool.action().filter(it -> it.amount().isPresent()).map(it -> it.unitOf(arguments)),
           identities.stream()

@@ -6,7 +6,6 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
@@ -74,7 +73,7 @@ record ChildRunClient(
    * @param catalog the catalog version that this run uses
    */
   void start(RunEffect.StartChild effect, long catalog) {
-    var childEffect = effect.forFormat(FormatLevel.of(context.getSystem()).atLeast(9));
+    var childEffect = effect.withRetryRepeated();
     EntityRef<RunCommand> child = sharding.entityRefFor(RunCommand.KEY, childEffect.child().text());
     Function<StartRun, CompletionStage<RunReply>> send =
         order ->
@@ -174,8 +173,7 @@ record ChildRunClient(
                 "run:" + run.id(),
                 Optional.of("the task that waited for this run was cancelled"),
                 Optional.empty(),
-                // Release 0.4 would take such a child for one that holds its predecessor's calls.
-                childEffect.unstarted().filter(_ -> FormatLevel.of(context.getSystem()).atLeast(8)),
+                childEffect.unstarted(),
                 0,
                 Optional.empty(),
                 replyTo),

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.calllog.AdoptCall;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.InheritedCalls;
 import io.signalbox.protocol.run.RunCommand;
@@ -188,13 +187,9 @@ public final class RunEntity
 
   @Override
   public SnapshotAdapter<PersistedRun> snapshotAdapter() {
-    FormatLevel level = FormatLevel.of(entity.context.getSystem());
     return recoveryGuard.snapshots(
         emptyState(),
-        persisted ->
-            level.atLeast(RunSnapshot.formatOf(persisted.state()))
-                ? entity.cipher.encrypt(RunSnapshot.of(persisted), SNAPSHOTS, level.current())
-                : new RecoveryGuard.WithheldSnapshot(),
+        persisted -> entity.cipher.encrypt(RunSnapshot.of(persisted), SNAPSHOTS),
         stored -> ((RunSnapshot) entity.cipher.decrypt(stored, SNAPSHOTS)).toPersistedRun());
   }
 

@@ -85,13 +85,6 @@ record RunMigrator(
     if (!event.fromDigest().equals(startInfo.digest())) {
       return begin(state, request); // Another migration has overtaken this one.
     }
-    if (event.renewals().isPresent() && dependencies.interpreter().formatLevel().getAsInt() < 9) {
-      return refuse(
-          request.replyTo(),
-          new Refusal.Conflict(
-                  "This migration must request an approval again, which needs format level 9. Ask the gateway's operator to run `signalbox server upgrade finalize`.")
-              .withCode(ErrorCode.UPGRADE_NOT_FINALIZED));
-    }
     if (request.dryRun() || startInfo.digest().equals(request.digest())) {
       return EFFECTS.reply(request.replyTo(), entity.responder.viewReply(state));
     }

@@ -1,7 +1,6 @@
 package io.signalbox.runtime.run.entity;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.run.state.AbandonedCalls;
@@ -66,14 +65,6 @@ public record RunSnapshot(
         Optional.of(state.failedUsage()).filter(it -> !it.equals(Usage.NONE)),
         Optional.of(AbandonedCalls.all(state).toList()).filter(it -> !it.isEmpty()),
         REVISION);
-  }
-
-  /** Returns the format level that a snapshot needs. Release 0.6 would overlook earlier calls. */
-  public static int formatOf(RunState state) {
-    TaskExecution root = state.live().get(RunState.ROOT);
-    return root != null && (root.history().isPresent() || root.repair().isPresent())
-        ? 11
-        : FormatLevel.PREVIOUS;
   }
 
   public RunEntity.PersistedRun toPersistedRun() {

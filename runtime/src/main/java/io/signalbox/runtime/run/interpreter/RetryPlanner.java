@@ -1,13 +1,11 @@
 package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.RetryPlan;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
-import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.run.interpreter.decision.PlannedRetry;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.AttemptHistory;
@@ -211,7 +209,6 @@ public final class RetryPlanner {
             .filter(it -> repeatsWork && isOnlyBranch(state, it))
             .map(Start::context)
             .filter(it -> !it.equals(state.context()));
-    boolean isMigrated = starts.stream().anyMatch(it -> writes.hasMigratedSince(it.id()));
     return new PlannedRetry.Ready(
         RunViews.endTime(state.phase()),
         new RetryPlan(
@@ -222,8 +219,7 @@ public final class RetryPlanner {
                 starts.stream()
                     .flatMap(it -> writes.decisionsSince(it.id(), scopeOf(it)))
                     .toList())),
-        cancelled,
-        rewind.isPresent() || calls.stream().anyMatch(it -> needsPlan(state, it, isMigrated)));
+        cancelled);
   }
 
   /** Prefers the restart that gives up the least work, and among items the one that failed. */
@@ -316,16 +312,5 @@ public final class RetryPlanner {
   /** Parallel work shares the context, so one branch cannot take back its exports. */
   private static boolean isOnlyBranch(RunState state, Start start) {
     return lineage(state, start.parent()).allMatch(it -> it.work().stepCursor().isPresent());
-  }
-
-  /** Returns whether a run that ignores the plan, as release 0.5 does, could repeat this write. */
-  private static boolean needsPlan(RunState state, CallSummary call, boolean isMigrated) {
-    boolean hasAgents =
-        call.calls(CallKind.AGENT)
-            || call.target()
-                .startsWith(CallSummary.targetOf(CallKind.WORKFLOW, InternalTools.CREWS + "/"));
-    return !call.onlyReceived()
-        && !(hasAgents && call.result().isEmpty())
-        && (isMigrated || AttemptHistory.of(state).findOpen(call.path(), call.key()).isEmpty());
   }
 }

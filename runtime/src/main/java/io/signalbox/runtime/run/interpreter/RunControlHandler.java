@@ -174,16 +174,7 @@ record RunControlHandler(
           "The run has failed again since this retry was requested. Check its new error.";
       return Optional.of(new Refusal.Conflict(stale).withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
-    if (!ready.isRequired() || context.formatAtLeast(9)) {
-      return Optional.empty();
-    }
-    String reason =
-        "This retry must keep completed writes or go back to an earlier task, which needs format level 9. Ask the gateway's operator to run `signalbox server upgrade finalize`.";
-    // After a conflict, a parent would start another child. It waits for a busy one.
-    return Optional.of(
-        control.by().matches("(run|repair):.*")
-            ? new Refusal.TooBusy(reason, Duration.ofMinutes(1))
-            : new Refusal.Conflict(reason).withCode(ErrorCode.UPGRADE_NOT_FINALIZED));
+    return Optional.empty();
   }
 
   private void retry(RunInput.Control control, PlannedRetry.Ready planned) {
@@ -192,7 +183,7 @@ record RunControlHandler(
         .forEach(
             id -> canceller.cancel(context.state().get(id), "the retry starts at an earlier task"));
     var deadlines = Optional.of(restartedDeadlines());
-    var plan = Optional.of(planned.plan()).filter(_ -> context.formatAtLeast(9));
+    var plan = Optional.of(planned.plan());
     context.record(new RunEvent.RunRetried(control.by(), control.task(), deadlines, plan));
   }
 

@@ -4,7 +4,6 @@ import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.catalog.TenantRules;
@@ -26,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -34,15 +32,8 @@ import java.util.function.Predicate;
  * and time. It reads no clock or network, and never throws because of a definition or a caller.
  *
  * @param secretExists tests whether a secret of this name currently exists
- * @param formatLevel returns the newest format that a decision may store
  */
-public record RunInterpreter(
-    RunBounds bounds, Predicate<String> secretExists, IntSupplier formatLevel) {
-
-  /** Creates an interpreter that may use every format. */
-  public RunInterpreter(RunBounds bounds, Predicate<String> secretExists) {
-    this(bounds, secretExists, () -> FormatLevel.NEWEST);
-  }
+public record RunInterpreter(RunBounds bounds, Predicate<String> secretExists) {
 
   /** The events to journal, their heap size, the state after them, and possibly a refusal. */
   public record Decision(
@@ -107,7 +98,6 @@ public record RunInterpreter(
             input instanceof RunInput.Start start && state.begun().isEmpty()
                 ? start.command().replay()
                 : state.replay());
-    int level = formatLevel.getAsInt();
     WorkflowDefinition limited =
         state.begun().filter(RunStartInfo::predatesSafeDefaults).isPresent()
             ? definition
@@ -115,7 +105,7 @@ public record RunInterpreter(
     BiFunction<TenantRules, BooleanSupplier, DecisionContext> contexts =
         (it, yields) ->
             new DecisionContext(
-                run, limited, it, bounds, secretExists, level, state, now, yields, actions);
+                run, limited, it, bounds, secretExists, state, now, yields, actions);
     return Expressions.withNow(
         now,
         () -> {

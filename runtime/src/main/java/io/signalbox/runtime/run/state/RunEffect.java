@@ -68,12 +68,9 @@ public sealed interface RunEffect {
   record StartChild(
       RunId child, String key, StartRun order, boolean retry, int attempt, String parentDigest)
       implements RunEffect {
-    /**
-     * From format level 9, a child recognizes a repeated retry, so a poll sends the retry again.
-     */
-    public StartChild forFormat(boolean atLeast9) {
-      int number = atLeast9 ? attempt : 0;
-      return new StartChild(child, key, order, retry || number > 0, number, parentDigest);
+    /** A child recognizes a repeated retry, so a poll sends the retry again. */
+    public StartChild withRetryRepeated() {
+      return new StartChild(child, key, order, retry || attempt > 0, attempt, parentDigest);
     }
 
     /**

@@ -55,19 +55,18 @@ class ActionLineageTest {
                 .toList());
     return ActionLedger.Facts.NONE
         .with(lineage)
-        .content(versions[versions.length - 1], arguments, true)
+        .content(versions[versions.length - 1], arguments)
         .aliases();
   }
 
-  private static String stored(ToolDefinition tool, boolean namesFields) {
-    return ActionLedger.Facts.NONE.content(tool, CALL, namesFields).identity().orElseThrow();
+  private static String stored(ToolDefinition tool) {
+    return ActionLedger.Facts.NONE.content(tool, CALL).identity().orElseThrow();
   }
 
   @Test
-  void aDigestOfThePreviousReleaseMatchesAfterAnEdit() {
+  void aDigestOfRelease05MatchesAfterAnEdit() {
     ToolDefinition old = tool("refund", "a", "", "/customer", "/order");
     String released = ActionLedger.Facts.NONE.digest("refund", Json.tree(List.of("c", "1")));
-    assertThat(stored(old, false)).isEqualTo(released);
     assertThat(aliases(CALL, old, tool("refund", "b", "", "/order", "/customer")))
         .contains(released);
     ToolDefinition renamed = tool("refund", "a", "", "/id", "/customer");
@@ -80,7 +79,7 @@ class ActionLineageTest {
   @Test
   void toolsShareAnIdentityByTheirTargetOrTheirName() {
     ToolDefinition refund = tool("refund", "a", "payout", "/order");
-    String digest = stored(refund, true);
+    String digest = stored(refund);
     assertThat(aliases(CALL, refund, tool("copy", "a", "", "/order"))).contains(digest);
     assertThat(aliases(CALL, refund, tool("other", "b", "payout", "/order"))).contains(digest);
     assertThat(aliases(CALL, refund, tool("charge", "a", "charge", "/order")))

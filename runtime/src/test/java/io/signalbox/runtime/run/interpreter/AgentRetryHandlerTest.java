@@ -339,8 +339,7 @@ class AgentRetryHandlerTest {
     parent.give(new RunInput.Performed(key, 1, outcome)).crash();
     assertThat(parent.facts(RunEvent.CallSettled.class)).as("an old failure").hasSize(settled);
     var poll = (RunEffect.StartChild) parent.standing().getFirst();
-    assertThat(poll.forFormat(true)).isEqualTo(again);
-    assertThat(poll.forFormat(false).retry()).isFalse();
+    assertThat(poll.withRetryRepeated()).isEqualTo(again);
 
     var retry =
         new RunInput.Control(

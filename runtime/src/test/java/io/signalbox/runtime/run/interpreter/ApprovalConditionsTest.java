@@ -38,10 +38,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that approvals follow the current rules, and that a task's own approval only adds one. */
 class ApprovalConditionsTest {
-  @ParameterizedTest
-  @ValueSource(ints = {10, 11})
-  void aRaisedQuorumKeepsItsVotesAndNeedsMore(int format) {
-    RunSimulator play = require(paying("").atFormatLevel(format), 2, "role:staff").start("{}");
+  @Test
+  void aRaisedQuorumKeepsItsVotesAndNeedsMore() {
+    RunSimulator play = require(paying(""), 2, "role:staff").start("{}");
     Instant requestedAt = open(play).requestedAt();
     require(approve(play, "ann").pass(Duration.ofHours(1)), 3, "role:staff");
     assertThat(approve(play, "bob").crash().sent()).isEmpty();

@@ -231,13 +231,6 @@ class CallGateTest {
     assertThat(play.status() == RunStatus.COMPLETED).isEqualTo(holdsResult);
   }
 
-  @Test
-  void aReviewHasNoTermsWhileThePreviousReleaseMayReadIt() {
-    RunSimulator play = publish(paying().atFormatLevel(8), "user:pia");
-    guard(play);
-    assertThat(play.facts(RunEvent.ApprovalRequested.class).getLast().terms()).isEmpty();
-  }
-
   @ParameterizedTest
   @CsvSource({"model:openai/m:call, 2", "model:openai/other:call, 1"})
   void aModelCallThatWaitedNeedsItsPermissionAgain(String remaining, int sent) {

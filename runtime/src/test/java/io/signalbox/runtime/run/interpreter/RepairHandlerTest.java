@@ -16,7 +16,6 @@ import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.definition.RetriedWrites;
-import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunState;
@@ -418,19 +417,6 @@ class RepairHandlerTest {
   }
 
   @Test
-  void beforeTheUpgradeIsFinalizedOnlyARetryThatRepeatsNothingIsAccepted() {
-    down.add("pay");
-    start("- pay: {PAY, BAD}");
-    down.clear();
-    assertThat(retryAtLevel8().events().getFirst())
-        .isInstanceOfSatisfying(RunEvent.RunRetried.class, it -> assertThat(it.plan()).isEmpty());
-    retry();
-
-    assertThat(retryAtLevel8().refusal().flatMap(Refusal::code))
-        .isEqualTo(ErrorCode.UPGRADE_NOT_FINALIZED.asField());
-  }
-
-  @Test
   void aRetryThatNamesItsFaultIsRefusedAfterAnotherFault() {
     down.add("pay");
     start("- pay: {PAY}");
@@ -454,19 +440,6 @@ class RepairHandlerTest {
     assertThat(run.refusal.flatMap(Refusal::code))
         .isEqualTo(ErrorCode.RUN_STATE_CONFLICT.asField());
     assertThat(sent()).containsExactly("pay", "pay");
-  }
-
-  private RunInterpreter.Decision retryAtLevel8() {
-    var retry =
-        new RunInput.Control(RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.empty());
-    return new RunInterpreter(RunBounds.STANDARD, _ -> true, () -> 8)
-        .decide(
-            RunSimulator.RUN,
-            run.definition,
-            run.rules(),
-            run.state,
-            RetryPlanner.withPlan(retry, run.turns),
-            run.now);
   }
 
   @ParameterizedTest

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.AgentCapabilities;
-import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.CallState;
@@ -371,11 +370,9 @@ class RetryRulesTest {
   }
 
   @Test
-  void noReleaseReadsASnapshotWhoseEarlierCallsItWouldOverlook() throws Exception {
+  void aSnapshotThatMayLackEarlierCallsIsIgnored() throws Exception {
     start("- " + PAY);
-    assertThat(RunSnapshot.formatOf(run.state)).isLessThan(11);
     decide("reject");
-    assertThat(RunSnapshot.formatOf(run.state)).isEqualTo(11);
     var serializer = new RunSnapshotSerializer();
     var snapshot = RunSnapshot.of(new RunEntity.PersistedRun(run.state, "", false));
     byte[] stored = serializer.toBinary(snapshot);
@@ -508,7 +505,6 @@ class RetryRulesTest {
             run.rules(),
             RunBounds.STANDARD,
             _ -> true,
-            FormatLevel.NEWEST,
             run.state,
             run.now,
             () -> false,

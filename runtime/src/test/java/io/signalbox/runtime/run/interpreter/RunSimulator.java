@@ -261,11 +261,6 @@ public final class RunSimulator {
     return this;
   }
 
-  RunSimulator atFormatLevel(int level) {
-    interpreter = new RunInterpreter(interpreter.bounds(), _ -> true, () -> level);
-    return this;
-  }
-
   /** With these secrets and no others. */
   RunSimulator secrets(String... there) {
     interpreter = new RunInterpreter(interpreter.bounds(), List.of(there)::contains);

@@ -234,8 +234,7 @@ public record ActionClaimer(DecisionContext context) {
       identified = LocalTarget.definition(local + ":" + team).withAction(tool.action());
       name = context.rules().tool(name).isPresent() ? local : name;
     }
-    ActionRow.Content content =
-        context.actions().facts().content(identified, arguments, context.formatAtLeast(9));
+    ActionRow.Content content = context.actions().facts().content(identified, arguments);
     return new ActionRow.Call(
         context.run().id(),
         number,

@@ -246,9 +246,7 @@ public record ApprovalRequester(DecisionContext context) {
             policy.delegable(),
             shown.why(),
             shown.schema());
-    // Release 0.5 would take a guardrail's review with terms for a policy's, and show its result.
-    boolean hasTerms =
-        !terms.rules().isEmpty() || (!terms.equals(ApprovalTerms.NONE) && context.formatAtLeast(9));
+    boolean hasTerms = !terms.equals(ApprovalTerms.NONE);
     boolean isSilent =
         context.isReplay()
             || open.filter(

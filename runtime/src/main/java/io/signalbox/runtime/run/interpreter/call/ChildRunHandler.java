@@ -113,14 +113,12 @@ public record ChildRunHandler(
       TaskExecution execution, TaskState.Calling call, RunInput.Performed answer) {
     Outcome outcome = answer.outcome();
     // The failure that an earlier attempt has already seen can arrive again.
-    if (context.formatAtLeast(9)
-        && answer.attempt() != call.attempt()
-        && !(outcome instanceof Outcome.Succeeded)) {
+    if (answer.attempt() != call.attempt() && !(outcome instanceof Outcome.Succeeded)) {
       return;
     }
     if (outcome instanceof Outcome.Absent) {
       JsonNode arguments = ChildRunCall.unpinned(call.arguments());
-      if (context.formatAtLeast(9) && execution.asked().isEmpty()) {
+      if (execution.asked().isEmpty()) {
         arguments =
             ChildRunCall.replacing(
                 arguments, ChildRunCall.allRuns(call.arguments()), Optional.empty());

@@ -56,9 +56,7 @@ public record PlanningCallHandler(
   public boolean awaitsDirectory(
       TaskExecution caller, TaskState.Calling call, RunInput.ToolRequested wanted) {
     RecipientDirectories directories = new RecipientDirectories(context, caller);
-    if (directories.directories(wanted).isEmpty()
-        || !context.formatAtLeast(9)
-        || context.isReplay()) {
+    if (directories.directories(wanted).isEmpty() || context.isReplay()) {
       return false;
     }
     PolicyRequest request = policies.agentRequest(caller, call, wanted);

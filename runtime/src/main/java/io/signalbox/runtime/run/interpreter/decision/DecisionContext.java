@@ -45,7 +45,6 @@ public final class DecisionContext {
   private final ActionLedger actions;
 
   private final Predicate<String> secretExists;
-  private final int formatLevel;
   private final List<RunEvent> events = new ArrayList<>();
   private final Deque<Long> scheduled = new ArrayDeque<>();
   private final JsonMemoryEstimator weight = new JsonMemoryEstimator();
@@ -61,7 +60,6 @@ public final class DecisionContext {
       TenantRules rules,
       RunBounds bounds,
       Predicate<String> secretExists,
-      int formatLevel,
       RunState state,
       Instant now,
       BooleanSupplier shouldYield,
@@ -73,7 +71,6 @@ public final class DecisionContext {
     this.rules = rules;
     this.bounds = bounds;
     this.secretExists = secretExists;
-    this.formatLevel = formatLevel;
     this.state = state;
     this.initialPhase = state.phase();
     this.now = now;
@@ -122,11 +119,6 @@ public final class DecisionContext {
   /** Returns the earlier actions that the batch knows, and its claims. */
   public ActionLedger actions() {
     return actions;
-  }
-
-  /** Returns whether this decision may store the formats of that level. */
-  public boolean formatAtLeast(int required) {
-    return formatLevel >= required;
   }
 
   public boolean isReplay() {

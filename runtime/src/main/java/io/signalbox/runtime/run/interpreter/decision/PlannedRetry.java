@@ -22,9 +22,7 @@ public sealed interface PlannedRetry {
    *
    * @param faultedAt the time of the fault for which the plan was made
    * @param restarted the task executions that end first, innermost first
-   * @param isRequired whether a retry without the plan could repeat a write or start elsewhere
    */
-  record Ready(
-      Optional<Instant> faultedAt, RetryPlan plan, List<Long> restarted, boolean isRequired)
+  record Ready(Optional<Instant> faultedAt, RetryPlan plan, List<Long> restarted)
       implements PlannedRetry {}
 }

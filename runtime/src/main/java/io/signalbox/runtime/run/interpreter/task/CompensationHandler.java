@@ -53,7 +53,6 @@ public record CompensationHandler(DecisionContext context, TaskCanceller cancell
   Optional<RunEvent.TaskFaulted.DoneWork> doneWork(
       WorkflowStep step, TaskExecution execution, JsonNode output) {
     return compensable(step, execution)
-        .filter(_ -> context.formatAtLeast(9))
         .filter(
             _ ->
                 isRequired()
