@@ -33,7 +33,7 @@ record RaisedLevelScenario(Client client, TestDatabase database, Path data) {
             it -> !it.isEmpty());
     assertThat(audited.valueStream().map(it -> it.path("actor").asText()))
         .containsExactly("signalbox");
-    assertThat(audited.at("/0/detail/from").asText()).isEqualTo("7");
+    assertThat(audited.findValuesAsText("from")).containsExactly("7");
 
     try (Connection connection = JournalChainReader.open(database)) {
       assertThatThrownBy(() -> registerLikeRelease04(connection))

@@ -94,11 +94,11 @@ class StoredDataJourney {
     MODEL.answers(_ -> StubOpenAiModel.says("Done."));
     try (GatewayProcess old = startRelease(build, data)) {
       Client client = new Client(old.address(), old.key());
-      client.put("/v1/agents/concierge", "{model: openai/m}").expect(201);
+      client.put("/v1/agents/concierge", "{model: openai/m, tools: [tip]}").expect(201);
       client
           .put(
               "/v1/guardrails/private",
-              "{agents: [concierge], checks: [{detector: personal, 'on': [input], action: redact}]}")
+              "{agents: [concierge], checks: [{detector: personal, 'on': [input], action: redact}], reveal: {tools: [tip]}}")
           .expect(201);
       new Crews(client).reply("concierge", "private", "I am ada@shop.example.");
       client
@@ -127,11 +127,9 @@ class StoredDataJourney {
           .expect(200);
       client.completed("late");
 
-      // Release 0.6 stored the first message with its pseudonym, and this one stores the original.
-      new Crews(client).reply("concierge", "private", "Write to ada@shop.example.");
-      assertThat(MODEL.lastPrompt())
-          .doesNotContain("ada@shop.example")
-          .containsPattern("I am (\\[EMAIL_\\w+]).*Write to \\1");
+      // Release 0.6 has stored the message with a pseudonym instead of the address.
+      MODEL.outside().on("/shop", _ -> RecordingService.Said.json(200, "{}"));
+      theStoredAddressReachesOnlyTheTool(client);
       assertThatThrownBy(() -> startRelease(build, data).close())
           .hasMessageContaining("format level 12");
     }

@@ -151,11 +151,14 @@ class UpgradeCheckJourney {
   }
 
   @Test
-  void aRunningNodeOf06IsNamed() throws Exception {
+  void aRunningOldNodeIsNamed() throws Exception {
     restore("format-9");
-    sql("insert into cluster_node (address, newest_level, backend) values ('pooled:1', 9, 0)");
-    sql("update cluster_node set seen_at = now() + interval '1 hour' where address = 'pooled:1'");
-    assertThat(findings("")).containsExactly("older_nodes_running: pooled:1", RISES_FROM_9);
+    try (Connection old = JournalChainReader.open(DATABASE);
+        Statement statement = old.createStatement()) {
+      statement.execute(
+          "insert into cluster_node (address, newest_level, seen_at) values ('old:1', 9, now() + interval '1 hour') returning pg_advisory_lock(7420, id)");
+      assertThat(findings("")).containsExactly("older_nodes_running: old:1", RISES_FROM_9);
+    }
   }
 
   @Test
