@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 
 import io.signalbox.http.RequestBodyBudget.Reservation;
 import io.signalbox.http.admission.AdmissionController;
-import io.signalbox.http.admission.AdmissionController.Kind;
+import io.signalbox.http.admission.AdmissionKind;
 import io.signalbox.http.admission.AdmissionParty;
 import io.signalbox.http.admission.AnonymousUrgentLimiter;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
@@ -225,17 +225,17 @@ final class RequestPipeline {
   }
 
   private CompletionStage<HttpResponse> serve(ApiCall call, boolean isModelCall) {
-    Kind write =
+    AdmissionKind write =
         admission.slowsNewRuns() && NewRunRequests.matches(call.endpoint())
-            ? Kind.NEW_RUN
-            : Kind.ORDINARY;
-    Kind other = call.endpoint().method().equals("GET") ? Kind.READ : write;
-    Kind ordinary = isModelCall && !needsRun(call) ? Kind.MODEL_CALL : other;
+            ? AdmissionKind.NEW_RUN
+            : AdmissionKind.ORDINARY;
+    AdmissionKind other = call.endpoint().method().equals("GET") ? AdmissionKind.READ : write;
+    AdmissionKind ordinary = isModelCall && !needsRun(call) ? AdmissionKind.MODEL_CALL : other;
     CompletionStage<ApiResponse> response =
         switch (call.endpoint().urgency()) {
           case Urgency.Fixed.ORDINARY -> serveUnread(call, ordinary);
           case Urgency.Fixed.URGENT ->
-              serveUnread(call.withAttribute(Urgency.KEY, true), Kind.URGENT);
+              serveUnread(call.withAttribute(Urgency.KEY, true), AdmissionKind.URGENT);
           case Urgency.ByBody urgency ->
               budget
                   .withEarlyReservation(
@@ -245,13 +245,14 @@ final class RequestPipeline {
     return response.thenApply(it -> render(call.request(), it));
   }
 
-  private CompletionStage<ApiResponse> serveUnread(ApiCall call, Kind kind) {
+  private CompletionStage<ApiResponse> serveUnread(ApiCall call, AdmissionKind kind) {
     long bytes = reservedBodySize(call.request());
     return admit(
         call,
         kind,
         waited ->
-            budget.withReservation(bytes, kind == Kind.URGENT, it -> execute(call, it, waited)));
+            budget.withReservation(
+                bytes, kind == AdmissionKind.URGENT, it -> execute(call, it, waited)));
   }
 
   /** Reads the body before the request is admitted, because only the body shows its urgency. */
@@ -267,10 +268,10 @@ final class RequestPipeline {
               boolean isSlowed =
                   admission.slowsNewRuns()
                       && new Urgency.ByBody(NewRunRequests::matches).test(body);
-              Kind ordinary = isSlowed ? Kind.NEW_RUN : Kind.ORDINARY;
+              AdmissionKind ordinary = isSlowed ? AdmissionKind.NEW_RUN : AdmissionKind.ORDINARY;
               return admit(
                   read,
-                  isUrgent ? Kind.URGENT : ordinary,
+                  isUrgent ? AdmissionKind.URGENT : ordinary,
                   waited -> execute(read, reservation, waited));
             });
   }
@@ -280,7 +281,7 @@ final class RequestPipeline {
    * documents never wait.
    */
   private CompletionStage<ApiResponse> admit(
-      ApiCall call, Kind kind, Function<Duration, CompletionStage<ApiResponse>> work) {
+      ApiCall call, AdmissionKind kind, Function<Duration, CompletionStage<ApiResponse>> work) {
     if (call.principal().isEmpty() && !call.endpoint().isOfTheApi()) {
       return work.apply(Duration.ZERO);
     }
@@ -288,7 +289,7 @@ final class RequestPipeline {
     AdmissionParty party = known.orElse(AdmissionParty.ANONYMOUS);
     return browserGuard.limit(
         call.principal(),
-        kind == Kind.URGENT,
+        kind == AdmissionKind.URGENT,
         () -> admission.admit(party, kind, reservedBodySize(call.request())).thenCompose(work));
   }
 

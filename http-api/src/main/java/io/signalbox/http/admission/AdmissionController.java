@@ -114,19 +114,6 @@ public final class AdmissionController {
   private int heapFullWindows;
   private long lastTickNanos;
 
-  /** How a request is treated under load. The kinds of one team do not wait behind each other. */
-  public enum Kind {
-    /** It never waits, like a decision or a cancellation. */
-    URGENT,
-    /** It needs no run, so a slow journal does not hold it back. */
-    MODEL_CALL,
-    /** It only reads, like most of the console's requests. */
-    READ,
-    /** It starts a run while {@link #slowsNewRuns} holds. */
-    NEW_RUN,
-    ORDINARY
-  }
-
   /**
    * The failure of a request that was not admitted. It has no stack trace, and the stages behind it
    * pass it on without wrapping it in an exception that has one.
@@ -233,11 +220,11 @@ public final class AdmissionController {
    * Completes when the party's request may start, with the time that it has waited. It fails with a
    * {@link NotAdmittedException} if the request is refused.
    */
-  public CompletionStage<Duration> admit(AdmissionParty party, Kind kind, long bodyBytes) {
+  public CompletionStage<Duration> admit(AdmissionParty party, AdmissionKind kind, long bodyBytes) {
     synchronized (queues) {
       isIdle = false;
       TeamQueue team = queues.arrive(party);
-      if (kind == Kind.URGENT) {
+      if (kind == AdmissionKind.URGENT) {
         admitted++;
         return AT_ONCE;
       }
@@ -283,15 +270,15 @@ public final class AdmissionController {
    * A short queue or timeout does not make a node overloaded. Until requests wait longer than the
    * tolerated delay, one that cannot wait starts instead, unless it is a model call.
    */
-  private boolean mayRefuse(Kind kind, long waitedNanos) {
-    return kind == Kind.MODEL_CALL
+  private boolean mayRefuse(AdmissionKind kind, long waitedNanos) {
+    return kind == AdmissionKind.MODEL_CALL
         || isLimited()
         || isSlowed(kind)
         || waitedNanos > toleratedDelay().toNanos();
   }
 
-  private boolean isSlowed(Kind kind) {
-    return kind == Kind.NEW_RUN && slowsNewRuns;
+  private boolean isSlowed(AdmissionKind kind) {
+    return kind == AdmissionKind.NEW_RUN && slowsNewRuns;
   }
 
   private boolean isLimited() {
@@ -304,21 +291,21 @@ public final class AdmissionController {
     return ProblemException.notReady(reason, retryAfter).withCode(ErrorCode.OVERLOADED);
   }
 
-  private boolean mayStart(Kind kind) {
+  private boolean mayStart(AdmissionKind kind) {
     return hasProcessor()
         && (!isSlowed(kind) || newRuns.permits >= 1)
-        && (kind == Kind.MODEL_CALL || journal.rate.isUnlimited() || journal.permits >= 1);
+        && (kind == AdmissionKind.MODEL_CALL || journal.rate.isUnlimited() || journal.permits >= 1);
   }
 
   private boolean hasProcessor() {
     return processors.permits >= 1 || (processors.rate.isUnlimited() && roundPermits > 0);
   }
 
-  private void charge(Kind kind) {
+  private void charge(AdmissionKind kind) {
     admitted++;
     roundPermits = Math.max(0, roundPermits - 1);
     processors.charge();
-    if (kind != Kind.MODEL_CALL) {
+    if (kind != AdmissionKind.MODEL_CALL) {
       journal.charge();
     }
     if (isSlowed(kind)) {
@@ -422,10 +409,10 @@ public final class AdmissionController {
     return Double.isInfinite(rate) ? settings.baseRate() : rate;
   }
 
-  private long timeoutNanos(Kind kind) {
+  private long timeoutNanos(AdmissionKind kind) {
     return settings
         .modelQueueTimeout()
-        .filter(_ -> kind == Kind.MODEL_CALL && queues.waiting() > settings.baseRate())
+        .filter(_ -> kind == AdmissionKind.MODEL_CALL && queues.waiting() > settings.baseRate())
         .orElse(settings.queueTimeout())
         .toNanos();
   }

@@ -1,6 +1,5 @@
 package io.signalbox.http.admission;
 
-import io.signalbox.http.admission.AdmissionController.Kind;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,11 +36,15 @@ final class FairShareQueues {
    * @param turn completes with the time that it has waited
    */
   record Waiter(
-      Kind kind, long bytes, long sinceNanos, int ahead, CompletableFuture<Duration> turn) {}
+      AdmissionKind kind,
+      long bytes,
+      long sinceNanos,
+      int ahead,
+      CompletableFuture<Duration> turn) {}
 
   /** The requests of one team. */
   final class TeamQueue {
-    private final SequencedMap<Kind, Deque<Waiter>> lanes = new LinkedHashMap<>();
+    private final SequencedMap<AdmissionKind, Deque<Waiter>> lanes = new LinkedHashMap<>();
     private int size;
     private long heldBytes;
     private double permits = burst;
@@ -62,7 +65,7 @@ final class FairShareQueues {
       return size < maxWaiting && heldBytes + bytes <= freeBytes;
     }
 
-    Waiter add(Kind kind, long bytes, long nowNanos) {
+    Waiter add(AdmissionKind kind, long bytes, long nowNanos) {
       Deque<Waiter> lane = lane(kind);
       lane.add(new Waiter(kind, bytes, nowNanos, lane.size(), new CompletableFuture<>()));
       count(lane.getLast(), 1);
@@ -78,13 +81,13 @@ final class FairShareQueues {
      * Predicts the wait of a new request from the pace at which the oldest one has moved forward.
      * It returns zero until that request has waited for {@code minSampleNanos}.
      */
-    long predictWaitNanos(Kind kind, long nowNanos, long minSampleNanos) {
+    long predictWaitNanos(AdmissionKind kind, long nowNanos, long minSampleNanos) {
       Deque<Waiter> lane = lane(kind);
       long waited = lane.isEmpty() ? 0 : nowNanos - lane.getFirst().sinceNanos();
       return waited <= minSampleNanos ? 0 : waited / (lane.getFirst().ahead() + 1) * lane.size();
     }
 
-    private Deque<Waiter> lane(Kind kind) {
+    private Deque<Waiter> lane(AdmissionKind kind) {
       return lanes.computeIfAbsent(kind, _ -> new ArrayDeque<>());
     }
 

@@ -6,7 +6,6 @@ import static io.signalbox.http.admission.AdmissionController.ROUND_SIZE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.signalbox.http.admission.AdmissionController.Kind;
 import io.signalbox.http.core.ProblemException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -35,7 +34,7 @@ class AdmissionControllerTest {
 
   @Test
   void aBurstStartsAsFastAsTheThreadsWorkItOff() {
-    List<Future<?>> calls = send("acme", Kind.ORDINARY, 2 * ROUND_SIZE + 11);
+    List<Future<?>> calls = send("acme", AdmissionKind.ORDINARY, 2 * ROUND_SIZE + 11);
     assertThat(count(calls, State.SUCCESS)).isEqualTo(ROUND_SIZE + 10);
     markers.remove().run();
     assertThat(count(calls, State.RUNNING)).isOne();
@@ -47,14 +46,14 @@ class AdmissionControllerTest {
   @Test
   void requestsThatLeaveTheThreadsIdleNeverWait() {
     for (int i = 0; i < 5_000; i++) {
-      assertThat(sendOne("acme", Kind.MODEL_CALL).state()).isEqualTo(State.SUCCESS);
+      assertThat(sendOne("acme", AdmissionKind.MODEL_CALL).state()).isEqualTo(State.SUCCESS);
       endRound();
     }
   }
 
   @ParameterizedTest
   @EnumSource(names = {"MODEL_CALL", "ORDINARY"})
-  void aThousandCallersOfASlowNodeGetNoRefusal(Kind kind) {
+  void aThousandCallersOfASlowNodeGetNoRefusal(AdmissionKind kind) {
     List<Future<?>> calls = new ArrayList<>();
     for (int second = 0; second < 30; second++) {
       calls.addAll(send("acme", kind, 990 - count(calls, State.RUNNING)));
@@ -70,24 +69,24 @@ class AdmissionControllerTest {
     int refusedAtOnce = 0;
     List<Future<?>> calls = new ArrayList<>();
     for (int tenth = 0; tenth < 200; tenth++) {
-      List<Future<?>> sent = send("acme", Kind.ORDINARY, 20);
+      List<Future<?>> sent = send("acme", AdmissionKind.ORDINARY, 20);
       refusedAtOnce += count(sent, State.FAILED);
       calls.addAll(sent);
       pass(100);
     }
     assertThat(count(calls, State.SUCCESS)).isGreaterThan(1_990);
     assertThat(refusedAtOnce).isGreaterThan(count(calls, State.FAILED) * 9 / 10);
-    assertThat(retryAfter(send("acme", Kind.ORDINARY, 100).getLast())).isEqualTo("2");
+    assertThat(retryAfter(send("acme", AdmissionKind.ORDINARY, 100).getLast())).isEqualTo("2");
   }
 
   @Test
   void aLongQueueThatMovesFastRefusesNothing() {
     admission = create("min-rate = 1");
-    List<Future<?>> calls = send("acme", Kind.ORDINARY, 1_500);
+    List<Future<?>> calls = send("acme", AdmissionKind.ORDINARY, 1_500);
     for (int tick = 0; tick < 1_000; tick++) {
       pass(10);
       endRound();
-      calls.addAll(send("acme", Kind.ORDINARY, ROUND_SIZE));
+      calls.addAll(send("acme", AdmissionKind.ORDINARY, ROUND_SIZE));
     }
     assertThat(count(calls, State.FAILED)).isZero();
   }
@@ -95,7 +94,7 @@ class AdmissionControllerTest {
   @Test
   void aRequestIsRefusedWhenItsTimeoutEnds() {
     admission = create("min-rate = 1, queue-timeout = 3s");
-    Future<?> last = crowd("acme", Kind.MODEL_CALL, 50).getLast();
+    Future<?> last = crowd("acme", AdmissionKind.MODEL_CALL, 50).getLast();
     pass(3_000);
     assertThat(last).isNotDone();
     pass(10);
@@ -105,15 +104,15 @@ class AdmissionControllerTest {
   @Test
   void workDoesNotPileUpInANodeThatIsSlowerThanTheBaseRate() {
     admission = create("min-rate = \"\"");
-    List<Future<?>> calls = new ArrayList<>(send("acme", Kind.ORDINARY, 500));
+    List<Future<?>> calls = new ArrayList<>(send("acme", AdmissionKind.ORDINARY, 500));
     for (int team = 0; team < 5; team++) {
-      calls.addAll(crowd("acme/" + team, Kind.ORDINARY, 1));
+      calls.addAll(crowd("acme/" + team, AdmissionKind.ORDINARY, 1));
     }
     pass(200);
     int started = count(calls, State.SUCCESS);
     pass(5_000);
     assertThat(count(calls, State.SUCCESS)).isEqualTo(started);
-    assertThat(sendOne("acme/0", Kind.ORDINARY)).isNotDone();
+    assertThat(sendOne("acme/0", AdmissionKind.ORDINARY)).isNotDone();
     endRound();
     assertThat(count(calls, State.SUCCESS)).isGreaterThanOrEqualTo(started + ROUND_SIZE - 1);
   }
@@ -124,7 +123,7 @@ class AdmissionControllerTest {
     admission = create("min-rate = " + minRate);
     journalDelay = Duration.ofSeconds(30);
     pass(100);
-    List<Future<?>> calls = crowd("acme", Kind.ORDINARY, 500);
+    List<Future<?>> calls = crowd("acme", AdmissionKind.ORDINARY, 500);
     for (int tick = 0; tick < 300; tick++) {
       pass(10);
       endRound();
@@ -135,12 +134,13 @@ class AdmissionControllerTest {
   @Test
   void clientsThatRetryAtOnceWaitASecondForTheirRefusal() {
     admission = create("max-queued = 1, min-rate = 1");
-    List<Future<?>> calls = crowd("acme", Kind.MODEL_CALL, 1 + REFUSALS_PER_SECOND / 2 + 7);
+    List<Future<?>> calls =
+        crowd("acme", AdmissionKind.MODEL_CALL, 1 + REFUSALS_PER_SECOND / 2 + 7);
     assertThat(count(calls, State.FAILED)).isEqualTo(REFUSALS_PER_SECOND / 2);
-    assertThat(sendOne("other", Kind.MODEL_CALL).state()).isEqualTo(State.SUCCESS);
+    assertThat(sendOne("other", AdmissionKind.MODEL_CALL).state()).isEqualTo(State.SUCCESS);
     pass(990);
     assertThat(calls.getLast()).isNotDone();
-    assertThat(retryAfter(sendOne("acme", Kind.MODEL_CALL))).isEqualTo("1");
+    assertThat(retryAfter(sendOne("acme", AdmissionKind.MODEL_CALL))).isEqualTo("1");
     pass(10);
     assertThat(retryAfter(calls.getLast())).isEqualTo("1");
     assertThat(count(calls, State.FAILED)).isEqualTo(REFUSALS_PER_SECOND / 2 + 7);
@@ -150,7 +150,8 @@ class AdmissionControllerTest {
   void aRefusalPassesLaterStagesWithoutAStackTrace() {
     isHeapFull = true;
     pass(100);
-    var refused = admission.admit(party("acme"), Kind.READ, 0).thenApply(Duration::toMillis);
+    var refused =
+        admission.admit(party("acme"), AdmissionKind.READ, 0).thenApply(Duration::toMillis);
     Throwable failure = refused.handle((_, it) -> it).toCompletableFuture().join();
     assertThat(failure).isInstanceOf(AdmissionController.NotAdmittedException.class);
     assertThat(failure.getStackTrace()).isEmpty();
@@ -159,12 +160,12 @@ class AdmissionControllerTest {
   @Test
   void aModelQueueTimeoutAppliesOnlyToModelCallsInACrowd() {
     admission = create("model-queue-timeout = 400ms");
-    List<Future<?>> few = crowd("acme", Kind.MODEL_CALL, 80);
+    List<Future<?>> few = crowd("acme", AdmissionKind.MODEL_CALL, 80);
     pass(1_000);
     assertThat(count(few, State.SUCCESS)).isEqualTo(80);
 
-    List<Future<?>> ordinary = crowd("acme", Kind.ORDINARY, 200);
-    Future<?> modelCall = send("acme", Kind.MODEL_CALL, 200).getLast();
+    List<Future<?>> ordinary = crowd("acme", AdmissionKind.ORDINARY, 200);
+    Future<?> modelCall = send("acme", AdmissionKind.MODEL_CALL, 200).getLast();
     pass(410);
     assertThat(modelCall.state()).isEqualTo(State.FAILED);
     assertThat(count(ordinary, State.FAILED)).isZero();
@@ -173,12 +174,17 @@ class AdmissionControllerTest {
   @Test
   void laggingViewsSlowDownOnlyNewRunsAndOnlyUntilTheyCatchUp() {
     admission = create("min-rate = 5");
-    assertThat(startsWithoutLimit("acme", Kind.NEW_RUN)).isTrue();
+    assertThat(startsWithoutLimit("acme", AdmissionKind.NEW_RUN)).isTrue();
     areViewsBehind = true;
     pass(5_000);
 
-    List<Future<?>> runs = send("acme", Kind.NEW_RUN, 200);
-    for (Kind kind : List.of(Kind.ORDINARY, Kind.READ, Kind.MODEL_CALL, Kind.URGENT)) {
+    List<Future<?>> runs = send("acme", AdmissionKind.NEW_RUN, 200);
+    for (AdmissionKind kind :
+        List.of(
+            AdmissionKind.ORDINARY,
+            AdmissionKind.READ,
+            AdmissionKind.MODEL_CALL,
+            AdmissionKind.URGENT)) {
       assertThat(startsWithoutLimit("acme", kind)).isTrue();
     }
     assertThat(count(runs, State.FAILED)).isZero();
@@ -202,29 +208,30 @@ class AdmissionControllerTest {
   @Test
   void aFullQueueRefusesOnlyItsOwnTeam() {
     admission = create("max-queued = 5");
-    assertThat(count(crowd("acme/flood", Kind.MODEL_CALL, 6), State.RUNNING)).isEqualTo(5);
-    assertThat(retryAfter(sendOne("acme/flood", Kind.MODEL_CALL))).isEqualTo("1");
-    assertThat(sendOne("acme/flood", Kind.URGENT).state()).isEqualTo(State.SUCCESS);
-    assertThat(count(crowd("acme/search", Kind.MODEL_CALL, 5), State.RUNNING)).isEqualTo(5);
+    assertThat(count(crowd("acme/flood", AdmissionKind.MODEL_CALL, 6), State.RUNNING)).isEqualTo(5);
+    assertThat(retryAfter(sendOne("acme/flood", AdmissionKind.MODEL_CALL))).isEqualTo("1");
+    assertThat(sendOne("acme/flood", AdmissionKind.URGENT).state()).isEqualTo(State.SUCCESS);
+    assertThat(count(crowd("acme/search", AdmissionKind.MODEL_CALL, 5), State.RUNNING))
+        .isEqualTo(5);
   }
 
   @Test
   void aShortQueueRefusesOrdinaryRequestsOnlyAfterTheToleratedDelay() {
     admission = create("max-queued = 5, min-rate = 1");
-    assertThat(count(crowd("acme", Kind.ORDINARY, 50), State.SUCCESS)).isEqualTo(45);
+    assertThat(count(crowd("acme", AdmissionKind.ORDINARY, 50), State.SUCCESS)).isEqualTo(45);
     pass(510);
-    assertThat(sendOne("acme", Kind.ORDINARY).state()).isEqualTo(State.FAILED);
+    assertThat(sendOne("acme", AdmissionKind.ORDINARY).state()).isEqualTo(State.FAILED);
   }
 
   @Test
   void aShortTimeoutRefusesOrdinaryRequestsOnlyWhileTheRateIsLimited() {
     admission = create("queue-timeout = 50ms, min-rate = 1");
-    List<Future<?>> calls = crowd("acme", Kind.ORDINARY, 5);
+    List<Future<?>> calls = crowd("acme", AdmissionKind.ORDINARY, 5);
     pass(60);
     assertThat(count(calls, State.SUCCESS)).isEqualTo(5);
     journalDelay = Duration.ofSeconds(1);
     pass(5_000);
-    calls = crowd("acme", Kind.ORDINARY, 5);
+    calls = crowd("acme", AdmissionKind.ORDINARY, 5);
     pass(60);
     assertThat(calls.getLast().state()).isEqualTo(State.FAILED);
   }
@@ -232,18 +239,18 @@ class AdmissionControllerTest {
   @Test
   void aTeamsWaitingBodiesLeaveMemoryToTheOthers() {
     bodyBytes = 400_000;
-    assertThat(count(crowd("a", Kind.MODEL_CALL, 1_100), State.RUNNING)).isEqualTo(1_024);
-    assertThat(count(crowd("b", Kind.MODEL_CALL, 600), State.RUNNING)).isEqualTo(512);
+    assertThat(count(crowd("a", AdmissionKind.MODEL_CALL, 1_100), State.RUNNING)).isEqualTo(1_024);
+    assertThat(count(crowd("b", AdmissionKind.MODEL_CALL, 600), State.RUNNING)).isEqualTo(512);
     pass(11_000);
-    assertThat(count(crowd("a", Kind.MODEL_CALL, 1_100), State.RUNNING)).isEqualTo(1_024);
+    assertThat(count(crowd("a", AdmissionKind.MODEL_CALL, 1_100), State.RUNNING)).isEqualTo(1_024);
   }
 
   @Test
   void tenantsTakeTurnsAndSoDoTheirTeamsAndKindsOfRequest() {
-    List<Future<?>> flood = crowd("acme/flood", Kind.ORDINARY, 300);
-    List<Future<?>> reads = send("acme/flood", Kind.READ, 50);
-    List<Future<?>> search = crowd("acme/search", Kind.ORDINARY, 100);
-    List<Future<?>> other = crowd("other", Kind.ORDINARY, 200);
+    List<Future<?>> flood = crowd("acme/flood", AdmissionKind.ORDINARY, 300);
+    List<Future<?>> reads = send("acme/flood", AdmissionKind.READ, 50);
+    List<Future<?>> search = crowd("acme/search", AdmissionKind.ORDINARY, 100);
+    List<Future<?>> other = crowd("other", AdmissionKind.ORDINARY, 200);
     pass(900); // The first ten permits pay for the bursts.
     assertThat(Stream.of(flood, reads, search, other).map(it -> count(it, State.SUCCESS)))
         .containsExactly(10, 10, 20, 40);
@@ -251,9 +258,9 @@ class AdmissionControllerTest {
 
   @Test
   void aTeamBelowItsShareNeverWaits() {
-    crowd("acme/flood", Kind.ORDINARY, 1_000);
+    crowd("acme/flood", AdmissionKind.ORDINARY, 1_000);
     for (int i = 0; i < 100; i++) {
-      assertThat(sendOne("acme/search", Kind.ORDINARY).state()).isEqualTo(State.SUCCESS);
+      assertThat(sendOne("acme/search", AdmissionKind.ORDINARY).state()).isEqualTo(State.SUCCESS);
       pass(30);
     }
   }
@@ -261,19 +268,19 @@ class AdmissionControllerTest {
   @Test
   void lateThreadsLimitTheRateSoonerWhileSeveralTenantsAreActive() {
     threadDelay = Duration.ofMillis(50);
-    assertThat(startsWithoutLimit("acme/shop", Kind.MODEL_CALL)).isTrue();
-    assertThat(startsWithoutLimit("acme/search", Kind.MODEL_CALL)).isTrue();
-    assertThat(startsWithoutLimit("other", Kind.MODEL_CALL)).isFalse();
+    assertThat(startsWithoutLimit("acme/shop", AdmissionKind.MODEL_CALL)).isTrue();
+    assertThat(startsWithoutLimit("acme/search", AdmissionKind.MODEL_CALL)).isTrue();
+    assertThat(startsWithoutLimit("other", AdmissionKind.MODEL_CALL)).isFalse();
     threadDelay = Duration.ZERO;
     pass(20_000);
-    assertThat(startsWithoutLimit("other", Kind.MODEL_CALL)).isTrue();
+    assertThat(startsWithoutLimit("other", AdmissionKind.MODEL_CALL)).isTrue();
   }
 
   @Test
   void aStalledJournalHoldsBackEverythingButModelCalls() {
     journalDelay = Duration.ofSeconds(30);
-    assertThat(startsWithoutLimit("acme", Kind.ORDINARY)).isFalse();
-    assertThat(startsWithoutLimit("acme", Kind.MODEL_CALL)).isTrue();
+    assertThat(startsWithoutLimit("acme", AdmissionKind.ORDINARY)).isFalse();
+    assertThat(startsWithoutLimit("acme", AdmissionKind.MODEL_CALL)).isTrue();
   }
 
   @Test
@@ -292,18 +299,18 @@ class AdmissionControllerTest {
   void onlyUrgentRequestsAreAdmittedWhileMemoryIsLow() {
     isHeapFull = true;
     pass(100);
-    assertThat(retryAfter(sendOne("acme", Kind.ORDINARY))).isEqualTo("5");
-    assertThat(sendOne("acme", Kind.URGENT).state()).isEqualTo(State.SUCCESS);
+    assertThat(retryAfter(sendOne("acme", AdmissionKind.ORDINARY))).isEqualTo("5");
+    assertThat(sendOne("acme", AdmissionKind.URGENT).state()).isEqualTo(State.SUCCESS);
     isHeapFull = false;
     pass(100);
-    assertThat(sendOne("acme", Kind.ORDINARY).state()).isEqualTo(State.SUCCESS);
+    assertThat(sendOne("acme", AdmissionKind.ORDINARY).state()).isEqualTo(State.SUCCESS);
   }
 
   @Test
   void anIdleNodeSkipsTicksUntilARequestArrives() {
     pass(100);
     assertThat(Stream.generate(admission::skipsTick).limit(200)).filteredOn(it -> !it).hasSize(2);
-    assertThat(sendOne("acme", Kind.READ)).isDone();
+    assertThat(sendOne("acme", AdmissionKind.READ)).isDone();
     pass(100);
     assertThat(Stream.generate(admission::skipsTick).limit(20)).containsOnly(false);
   }
@@ -325,8 +332,8 @@ class AdmissionControllerTest {
   }
 
   /** Returns whether the rounds alone, without the passing of time, start a burst. */
-  private boolean startsWithoutLimit(String party, Kind kind) {
-    assertThat(sendOne(party, Kind.URGENT)).isDone();
+  private boolean startsWithoutLimit(String party, AdmissionKind kind) {
+    assertThat(sendOne(party, AdmissionKind.URGENT)).isDone();
     pass(100);
     List<Future<?>> calls = send(party, kind, 100);
     while (!markers.isEmpty()) {
@@ -336,7 +343,7 @@ class AdmissionControllerTest {
   }
 
   /** Uses up the permits of the round and of the party, and returns the requests after those. */
-  private List<Future<?>> crowd(String party, Kind kind, int calls) {
+  private List<Future<?>> crowd(String party, AdmissionKind kind, int calls) {
     Future<?> first;
     do {
       first = sendOne(party, kind);
@@ -346,12 +353,12 @@ class AdmissionControllerTest {
     return sent;
   }
 
-  private List<Future<?>> send(String party, Kind kind, int calls) {
+  private List<Future<?>> send(String party, AdmissionKind kind, int calls) {
     return new ArrayList<>(
         Stream.<Future<?>>generate(() -> sendOne(party, kind)).limit(calls).toList());
   }
 
-  private Future<?> sendOne(String party, Kind kind) {
+  private Future<?> sendOne(String party, AdmissionKind kind) {
     return CompletableFuture.completedFuture(party(party))
         .thenCompose(it -> admission.admit(it, kind, bodyBytes));
   }

@@ -16,7 +16,6 @@ import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.DatabaseFailureMessage;
 import io.signalbox.runtime.storage.Sql;
-import io.signalbox.runtime.thread.PendingRequest.ChainedRequest;
 import io.signalbox.runtime.thread.SplitRequest.RequestBlock;
 import io.signalbox.runtime.thread.SplitRequest.RequestPart;
 import io.signalbox.runtime.thread.ThreadWrite.Arrival;

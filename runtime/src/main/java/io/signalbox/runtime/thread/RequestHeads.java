@@ -1,7 +1,6 @@
 package io.signalbox.runtime.thread;
 
 import io.signalbox.protocol.encryption.ContentCipher;
-import io.signalbox.runtime.thread.PendingRequest.ChainedRequest;
 import io.signalbox.runtime.thread.SplitRequest.RequestBlock;
 import io.signalbox.runtime.thread.SplitRequest.RequestPart;
 import java.sql.ResultSet;

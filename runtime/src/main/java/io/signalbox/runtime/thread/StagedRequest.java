@@ -2,7 +2,6 @@ package io.signalbox.runtime.thread;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import io.signalbox.runtime.thread.PendingRequest.ChainedRequest;
 import io.signalbox.runtime.thread.SplitRequest.RequestBlock;
 import io.signalbox.runtime.thread.SplitRequest.RequestPart;
 import java.util.ArrayList;

@@ -6,7 +6,6 @@ import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.SqlConditions;
-import io.signalbox.runtime.thread.PendingRequest.ChainedRequest;
 import io.signalbox.runtime.thread.SplitRequest.RequestBlock;
 import io.signalbox.runtime.thread.SplitRequest.RequestPart;
 import java.sql.Connection;

@@ -3,7 +3,6 @@ package io.signalbox.runtime.thread;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ThreadStore;
-import io.signalbox.runtime.thread.PendingRequest.ChainedRequest;
 import io.signalbox.runtime.thread.SplitRequest.RequestBlock;
 import io.signalbox.runtime.thread.SplitRequest.RequestPart;
 import java.time.Instant;

@@ -11,7 +11,6 @@ import io.signalbox.protocol.support.cluster.UnjournalledCalls;
 import io.signalbox.protocol.support.crypto.EntityEncryption;
 import io.signalbox.runtime.failover.LostCommitDetector;
 import io.signalbox.runtime.run.entity.RunEntity.PersistedRun;
-import io.signalbox.runtime.run.entity.RunLifecycle.RunPassivation;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -3,10 +3,20 @@ package io.signalbox.runtime.run.entity;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.util.StdConverter;
 import io.signalbox.protocol.blob.StorageJson;
 import io.signalbox.protocol.journal.JsonSnapshotSerializer;
+import io.signalbox.protocol.run.CallSummary;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.runtime.run.state.CallOrigin;
+import io.signalbox.runtime.run.state.CallRecord;
 import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
+import java.util.Optional;
 
 /**
  * Serializes run snapshots as JSON under a logical name. The state classes need no JSON
@@ -14,11 +24,12 @@ import io.signalbox.runtime.run.state.TaskState;
  */
 public final class RunSnapshotSerializer extends JsonSnapshotSerializer {
 
-  private static final ObjectMapper MAPPER =
+  static final ObjectMapper MAPPER =
       StorageJson.MAPPER
           .copy()
           .addMixIn(TaskState.class, TaskStateMixin.class)
-          .addMixIn(RunPhase.class, RunPhaseMixin.class);
+          .addMixIn(RunPhase.class, RunPhaseMixin.class)
+          .addMixIn(CallRecord.class, CallRecordMixin.class);
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "work")
   @JsonSubTypes({
@@ -58,6 +69,58 @@ public final class RunSnapshotSerializer extends JsonSnapshotSerializer {
     @JsonSubTypes.Type(name = "completed", value = RunPhase.Completed.class),
   })
   private interface RunPhaseMixin {}
+
+  @JsonSerialize(converter = CallWriter.class)
+  @JsonDeserialize(converter = CallReader.class)
+  private interface CallRecordMixin {}
+
+  /** The released form of a {@link CallRecord}, whose id also tells its origin. */
+  private record StoredCall(
+      long id,
+      long parent,
+      CallSummary call,
+      Optional<TaskExecution.ToolCallOrigin> origin,
+      boolean writes,
+      Outcome outcome,
+      Optional<TaskState.Calling> open,
+      boolean retried) {
+    CallOrigin readOrigin() {
+      if (origin.isPresent()) {
+        return CallOrigin.Children.read(id, parent, origin.get())
+            .orElse(
+                id < 0
+                    ? new CallOrigin.InheritedAgent(id, origin)
+                    : new CallOrigin.Agent(id, parent, origin));
+      }
+      if (id == 0) {
+        return new CallOrigin.Plan();
+      }
+      return id == RunState.ROOT ? new CallOrigin.InheritedTask() : new CallOrigin.Task(id, parent);
+    }
+  }
+
+  private static final class CallWriter extends StdConverter<CallRecord, StoredCall> {
+    @Override
+    public StoredCall convert(CallRecord it) {
+      return new StoredCall(
+          it.order(),
+          it.origin().parent(),
+          it.call(),
+          it.origin().request(),
+          it.writes(),
+          it.outcome(),
+          it.open(),
+          it.retried());
+    }
+  }
+
+  private static final class CallReader extends StdConverter<StoredCall, CallRecord> {
+    @Override
+    public CallRecord convert(StoredCall it) {
+      return new CallRecord(
+          it.readOrigin(), it.call(), it.writes(), it.outcome(), it.open(), it.retried());
+    }
+  }
 
   public RunSnapshotSerializer() {
     super(7002, "run-state/1", MAPPER, RunSnapshot.class);

@@ -122,7 +122,7 @@ public final class WriteHistory {
       case RunEvent.RunStarted _ ->
           unused
               .all()
-              .filter(it -> it.id() == RunState.ROOT)
+              .filter(CallRecord::isInheritedWrite)
               .forEach(it -> add(RunState.ROOT, it.call().within(""), true));
       case RunEvent.TaskStarted it ->
           AttemptHistory.findOpen(state, state.get(it.id()))

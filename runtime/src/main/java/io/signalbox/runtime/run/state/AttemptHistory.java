@@ -72,7 +72,7 @@ public record AttemptHistory(
 
   /** Returns the calls that agents made in earlier attempts of this execution's task. */
   public static List<CallRecord> ofAgents(RunState state, TaskExecution execution) {
-    return at(state, execution).filter(it -> it.origin().isPresent() && it.retried()).toList();
+    return at(state, execution).filter(it -> it.hasRequest() && it.retried()).toList();
   }
 
   /** Returns the call that an earlier attempt of this workflow task has left open. */
@@ -88,7 +88,7 @@ public record AttemptHistory(
       RunState state, TaskExecution execution, CallRecord write) {
     return state
         .lineage(execution)
-        .filter(it -> write.isKnownOnlyByPosition() && it.id() > write.id())
+        .filter(it -> write.isKnownOnlyByPosition() && it.id() > write.order())
         .filter(it -> it.work() instanceof TaskState.Loop || it.work() instanceof TaskState.Mapping)
         .reduce((_, outer) -> outer)
         .map(it -> path(state, it))
@@ -168,16 +168,14 @@ public record AttemptHistory(
           of(doubtStandIns(after, it.of()))
               .without(path(after, after.get(it.id())), CallRecord::isTaskCall)
               .storeIn(after);
-      case RunEvent.RunCompensating _ ->
-          history.without("", it -> it.origin().isPresent()).storeIn(after);
+      case RunEvent.RunCompensating _ -> history.without("", CallRecord::hasRequest).storeIn(after);
       case RunEvent.RetryScheduled it ->
           history.onTryRestarted(path(after, after.get(it.id()))).storeIn(after);
       // A fork with another input starts a new task. No fork replaces a child of its source.
       case RunEvent.RunForked it ->
           (it.value().isPresent()
-                  ? new AttemptHistory(
-                      history.without("", call -> call.origin().isPresent()).calls, List.of())
-                  : history.without("", ReplacedChildRuns::isChild).retried("", CallDecision::path))
+                  ? new AttemptHistory(history.without("", CallRecord::hasRequest).calls, List.of())
+                  : history.without("", CallRecord::isChildren).retried("", CallDecision::path))
               .storeIn(after);
       default -> after; // No other event ends, restarts or continues the call of a task.
     };
@@ -242,7 +240,7 @@ public record AttemptHistory(
             all ->
                 all.map(
                     it ->
-                        it.isTaskCall() && it.id() != RunState.ROOT
+                        it.isTaskCall() && !it.isInheritedWrite()
                             ? it.with(it.outcome(), it.open().map(check))
                             : it));
   }
@@ -255,7 +253,7 @@ public record AttemptHistory(
           next.put(
               task.getKey(),
               Stream.concat(
-                  task.getValue().stream().map(it -> CallRecord.of(0, it, Optional.empty())),
+                  task.getValue().stream().map(CallRecord::planned),
                   next.at(task.getKey()).stream()));
     }
     Map<List<?>, CallDecision> merged = new LinkedHashMap<>();
@@ -297,8 +295,8 @@ public record AttemptHistory(
     Predicate<CallRecord> stays =
         it ->
             mayRestart
-                && it.origin().isPresent()
-                && (it.mayHaveTakenEffect() || ReplacedChildRuns.isChild(it))
+                && it.hasRequest()
+                && (it.mayHaveTakenEffect() || it.isChildren())
                 && hasRoomFor(it);
     Predicate<CallDecision> ends = it -> it.scope().orElse(it.path()).startsWith(path);
     // Later votes show whether a rejection that still binds has been decided again.
@@ -325,8 +323,7 @@ public record AttemptHistory(
                 .filter(
                     task ->
                         task.stream()
-                            .anyMatch(
-                                it -> it.origin().isPresent() && it.writes() == call.writes()))
+                            .anyMatch(it -> it.hasRequest() && it.writes() == call.writes()))
                 .count()
             <= MAX_TASKS;
   }
@@ -353,7 +350,7 @@ public record AttemptHistory(
       for (CallRecord write : task) {
         Optional<String> loop = findRestartedLoop(state, state.get(id), write);
         if (loop.isPresent() && planned().noneMatch(it -> write.hasKey(it.key()))) {
-          next = next.plus(CallRecord.of(0, write.call().within(loop.get()), Optional.empty()));
+          next = next.plus(CallRecord.planned(write.call().within(loop.get())));
         }
       }
     }
@@ -413,7 +410,7 @@ public record AttemptHistory(
         .filter(
             it ->
                 !(execution.work() instanceof TaskState.Calling)
-                    && event.key().endsWith("-" + it.id()))
+                    && event.key().endsWith("-" + it.order()))
         .findFirst()
         .map(it -> takeOver(state, event.id(), it))
         .orElse(state);
@@ -423,13 +420,11 @@ public record AttemptHistory(
   private static RunState doubtStandIns(RunState state, long undone) {
     AttemptHistory next = of(state);
     for (String key : RepairState.of(state).standInsOf(undone).toList()) {
-      Predicate<CallRecord> isStandIn = it -> it.origin().isEmpty() && it.hasKey(key);
+      Predicate<CallRecord> isStandIn = it -> !it.hasRequest() && it.hasKey(key);
       Optional<CallRecord> first =
-          next.all().filter(isStandIn).min(Comparator.comparingLong(CallRecord::id));
+          next.all().filter(isStandIn).min(Comparator.comparingLong(CallRecord::order));
       if (first.isPresent()) {
-        next =
-            next.without("", isStandIn)
-                .plus(CallRecord.of(0, first.get().call().inDoubt(), Optional.empty()));
+        next = next.without("", isStandIn).plus(CallRecord.planned(first.get().call().inDoubt()));
       }
     }
     return next.storeIn(state);
@@ -447,7 +442,7 @@ public record AttemptHistory(
 
   /** An agent is shown every outcome, but a workflow's task needs only a result. */
   private AttemptHistory onLateOutcome(CallRecord call, Outcome outcome) {
-    return call.origin().isPresent() || outcome instanceof Outcome.Succeeded
+    return call.hasRequest() || outcome instanceof Outcome.Succeeded
         ? minus(call).plus(call.with(outcome, call.open().filter(_ -> call.isTaskCall())))
         : minus(call);
   }
@@ -466,9 +461,7 @@ public record AttemptHistory(
         used.path().equals(taker) ? List.<CallSummary>of() : next.planned().toList()) {
       if (CallSummary.withoutIndexes(it.path()).equals(CallSummary.withoutIndexes(taker))) {
         CallSummary left = it.at(used.path(), used.task()).within(used.scope());
-        next =
-            next.minus(CallRecord.of(0, it, Optional.empty()))
-                .plus(CallRecord.of(0, left, Optional.empty()));
+        next = next.minus(CallRecord.planned(it)).plus(CallRecord.planned(left));
       }
     }
     return next;
@@ -489,12 +482,12 @@ public record AttemptHistory(
    */
   private static RunState takeOver(RunState state, long id, CallRecord earlier) {
     RunState next = of(state).minus(earlier).storeIn(state);
-    if (earlier.origin().isPresent()) {
+    if (earlier.hasRequest()) {
       return next.put(next.get(id).withEditedArguments(earlier.sentArguments()));
     }
     RunState lifted = next;
     TaskExecution at = next.get(id);
-    for (; at.id() > earlier.id(); at = next.get(at.parent())) {
+    for (; at.id() > earlier.order(); at = next.get(at.parent())) {
       lifted = lifted.put(at.relocated(at.parent(), Optional.empty(), at.work()));
     }
     if (at.work() instanceof TaskState.Trying work) {
@@ -513,13 +506,16 @@ public record AttemptHistory(
     List<CallRecord> task = new ArrayList<>(at(call.call().path()));
     if (call.isPlanned()
         || task.stream()
-            .noneMatch(it -> it.id() == call.id() && it.origin().equals(call.origin()))) {
+            .noneMatch(
+                it ->
+                    it.order() == call.order()
+                        && it.origin().request().equals(call.origin().request()))) {
       task.add(call);
     }
-    task.sort(Comparator.comparingLong(CallRecord::id));
+    task.sort(Comparator.comparingLong(CallRecord::order));
     if (task.size() > MAX_CALLS) {
       task.stream()
-          .filter(it -> it.origin().isPresent())
+          .filter(CallRecord::hasRequest)
           .min(Comparator.comparing(CallRecord::mayHaveTakenEffect))
           .ifPresent(task::remove);
     }

@@ -13,25 +13,20 @@ import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.run.retry.RetryRule;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * A call of an earlier attempt, whether a workflow's task or an agent made it.
  *
- * @param id the task execution that made it; 0 if a plan has kept it; if inherited, the root for a
- *     task's call and negative for an agent's
- * @param parent the execution that enclosed it
- * @param origin present if an agent requested it
  * @param writes whether making the call again would repeat an effect
  * @param open present if it can continue under its key, because it is in doubt or a failed child
  * @param retried whether the task has been retried since; a task that a jump reaches again is new
  */
 public record CallRecord(
-    long id,
-    long parent,
+    CallOrigin origin,
     CallSummary call,
-    Optional<TaskExecution.ToolCallOrigin> origin,
     boolean writes,
     Outcome outcome,
     Optional<TaskState.Calling> open,
@@ -40,37 +35,32 @@ public record CallRecord(
   private static final Outcome IN_DOUBT =
       new Outcome.Unknown("the attempt ended while the call was in progress");
 
-  /** What a retry does with a request. */
-  public enum Step {
-    /** The earlier outcome answers it. */
-    REUSE,
-    /** The earlier call continues under its key. */
-    RESUME,
-    /** A person decides whether it is made as well. */
-    ASK,
-    /** It is a new call. */
-    SEND
+  /** Returns the retry rule for a request that repeats this call. */
+  public RetryRule rule() {
+    CallState state = CallState.of(outcome);
+    if (state == CallState.SUCCEEDED) {
+      return RetryRule.SUCCEEDED;
+    }
+    if (!state.mayHaveTakenEffect()) {
+      return open.isPresent() ? RetryRule.FAULTED_CHILD : RetryRule.NO_EFFECT;
+    }
+    if (open.isPresent()) {
+      return RetryRule.IN_DOUBT;
+    }
+    // An agent can be told that the outcome is unknown, but a task needs a result.
+    return hasRequest() ? RetryRule.UNRESUMABLE_FOR_AGENT : RetryRule.UNRESUMABLE;
   }
 
-  /** The table of retry rules, for a request that repeats this call or has changed it. */
-  public Step stepFor(boolean isSame) {
-    return switch (CallState.of(outcome)) {
-      case SUCCEEDED -> isSame ? Step.REUSE : Step.ASK;
-      case UNKNOWN, SENT, RESENT, WITH_CLIENT, RESULT_HELD -> {
-        // An agent can be told that the outcome is unknown, but a task needs a result.
-        Step otherwise = isSame && origin.isPresent() ? Step.REUSE : Step.ASK;
-        yield isSame && open.isPresent() ? Step.RESUME : otherwise;
-      }
-      case FAILED, DENIED, REJECTED, EXPIRED, WITHDRAWN, REQUESTED, AWAITING_DECISION, HELD ->
-          isSame && open.isPresent() ? Step.RESUME : Step.SEND;
-    };
+  /** Returns the record of a write that the plan of a retry keeps. */
+  static CallRecord planned(CallSummary call) {
+    return ofWrite(new CallOrigin.Plan(), call, Optional.empty());
   }
 
-  /** Returns the record of a write that the plan of a retry keeps, or that a child inherits. */
-  static CallRecord of(long id, CallSummary call, Optional<TaskState.Calling> open) {
+  /** Returns the record of a write that no execution of this run holds. */
+  static CallRecord ofWrite(CallOrigin origin, CallSummary call, Optional<TaskState.Calling> open) {
     Outcome outcome =
         call.result().<Outcome>map(it -> new Outcome.Succeeded(it, Usage.NONE)).orElse(IN_DOUBT);
-    return new CallRecord(id, 0, call, Optional.empty(), true, outcome, open, true);
+    return new CallRecord(origin, call, true, outcome, open, true);
   }
 
   /** Returns the record of an execution's call, which an agent has requested or which is open. */
@@ -81,8 +71,11 @@ public record CallRecord(
       Outcome outcome,
       Optional<TaskState.Calling> open) {
     CallSummary call = summarize(AttemptHistory.path(state, execution), execution.task(), open);
-    return new CallRecord(
-        execution.id(), execution.parent(), call, execution.asked(), writes, outcome, open, false);
+    CallOrigin origin =
+        execution.asked().isPresent()
+            ? new CallOrigin.Agent(execution.id(), execution.parent(), execution.asked())
+            : new CallOrigin.Task(execution.id(), execution.parent());
+    return new CallRecord(origin, call, writes, outcome, open, false);
   }
 
   /** A call of an agent that is not open has its request only in its origin. */
@@ -113,7 +106,7 @@ public record CallRecord(
         String path = AttemptHistory.path(state, execution);
         return CallEventApplier.currentCall(state, execution.id())
             .filter(CallSideEffects::hasSideEffects)
-            .map(it -> of(0, summarize(path, execution.task(), Optional.of(it)), Optional.empty()));
+            .map(it -> planned(summarize(path, execution.task(), Optional.of(it))));
       }
       return open.filter(it -> it.onUnknownOutcome() != OnUnknownOutcome.FAIL)
           .map(_ -> of(state, execution, true, IN_DOUBT, open));
@@ -132,9 +125,28 @@ public record CallRecord(
     return Optional.of(of(state, execution, writes, outcome, open));
   }
 
+  /** Returns the call's place among the run's task executions. */
+  public long order() {
+    return origin.order();
+  }
+
+  /** Returns whether an agent requested it, or whether it stands for child runs. */
+  boolean hasRequest() {
+    return isChildren() || origin.request().isPresent();
+  }
+
+  boolean isChildren() {
+    return origin instanceof CallOrigin.Children;
+  }
+
+  /** Returns whether it is a task's open write that this run took over from a replaced child. */
+  public boolean isInheritedWrite() {
+    return origin instanceof CallOrigin.InheritedTask;
+  }
+
   /** Returns the request of an agent's call. */
   public TaskExecution.ToolCallOrigin asked() {
-    return origin.orElseThrow();
+    return origin.request().orElseThrow();
   }
 
   /** Returns the arguments of an agent's call after any edit. */
@@ -164,17 +176,17 @@ public record CallRecord(
 
   /** Returns whether the plan of a retry has kept it. */
   public boolean isPlanned() {
-    return id == 0;
+    return origin instanceof CallOrigin.Plan;
   }
 
   /** Returns whether it is the open call of a workflow's own task. */
   boolean isTaskCall() {
-    return origin.isEmpty() && open.isPresent();
+    return !hasRequest() && open.isPresent();
   }
 
   /** Returns whether it is a task's own open write, and has no identity that would find it. */
   boolean isKnownOnlyByPosition() {
-    return origin.isEmpty()
+    return !hasRequest()
         && open.filter(it -> it.kind() != CallKind.WORKFLOW && it.kind() != CallKind.AGENT)
             .filter(
                 it ->
@@ -190,12 +202,12 @@ public record CallRecord(
   }
 
   CallRecord withRetried(boolean isRetried) {
-    return new CallRecord(id, parent, call, origin, writes, outcome, open, isRetried);
+    return new CallRecord(origin, call, writes, outcome, open, isRetried);
   }
 
   public CallRecord with(Outcome next, Optional<TaskState.Calling> stillOpen) {
     CallSummary settled =
         next instanceof Outcome.Succeeded it ? call.withResult(Optional.of(it.result())) : call;
-    return new CallRecord(id, parent, settled, origin, writes, next, stillOpen, retried);
+    return new CallRecord(origin, settled, writes, next, stillOpen, retried);
   }
 }

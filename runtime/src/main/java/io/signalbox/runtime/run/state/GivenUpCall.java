@@ -34,7 +34,7 @@ public record GivenUpCall(long id, String task, String key, int attempt) {
                 it.hasKey(key) && it.open().isPresent() && it.outcome() instanceof Outcome.Unknown)
         .filter(_ -> AbandonedCalls.find(state, key).isEmpty())
         .findFirst()
-        .map(it -> new GivenUpCall(it.id(), it.call().task(), key, 0));
+        .map(it -> new GivenUpCall(it.order(), it.call().task(), key, 0));
   }
 
   /** Remembers or forgets a call, given the state before the event. */

@@ -51,7 +51,7 @@ public record RepairState(
 
   /** Returns whether an operator has retried the work since this call was made. */
   public boolean follows(CallRecord call) {
-    return retriedAt != 0 && call.id() <= retriedAt;
+    return retriedAt != 0 && call.order() <= retriedAt;
   }
 
   /** Returns the keys of the earlier writes with which this execution has gone on. */

@@ -1,9 +1,5 @@
 package io.signalbox.runtime.run.state;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.protocol.Json;
-import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.CallDecision;
 import io.signalbox.protocol.run.CallSummary;
@@ -25,12 +21,6 @@ import java.util.stream.Stream;
  * replaced at every depth. All methods are pure.
  */
 public final class ReplacedChildRuns {
-  /** No tool can have this name, so no request of an agent matches such an entry. */
-  private static final String CHILD_RUN = "(child run)";
-
-  private static final SessionId NO_SESSION = new SessionId("none", "none", "none");
-  private static final String RUNS = "runs";
-
   /** Older ids are kept because a child may be cancelled before it has started. */
   static final int MAX_RUNS = 16;
 
@@ -54,7 +44,7 @@ public final class ReplacedChildRuns {
   /** Returns whether an operator has retried the run since this task started its first child. */
   public static boolean followsRetry(RunState state, TaskExecution execution) {
     return AttemptHistory.at(state, execution)
-        .anyMatch(it -> isChild(it) && RepairState.of(state).follows(it));
+        .anyMatch(it -> it.isChildren() && RepairState.of(state).follows(it));
   }
 
   /** Records a task's new child in place of the child of the task's earlier attempt. */
@@ -63,20 +53,18 @@ public final class ReplacedChildRuns {
     Optional<CallRecord> earlier =
         Stream.concat(
                 entries.stream().filter(it -> hasKey(it, event.key())),
-                entries.stream().filter(it -> isChild(it) && it.retried()))
+                entries.stream().filter(it -> it.isChildren() && it.retried()))
             .findFirst();
-    ObjectNode arguments = Json.object();
-    Stream.concat(Stream.of(event.run()), earlier.stream().flatMap(ReplacedChildRuns::runs))
-        .limit(MAX_RUNS)
-        .forEach(arguments.putArray(RUNS)::add);
+    List<String> runs =
+        Stream.concat(Stream.of(event.run()), earlier.stream().flatMap(ReplacedChildRuns::runs))
+            .limit(MAX_RUNS)
+            .toList();
+    long order = earlier.map(CallRecord::order).orElse(execution.id());
     var child =
         new CallRecord(
-            earlier.map(CallRecord::id).orElse(execution.id()),
-            execution.parent(),
+            new CallOrigin.Children(order, execution.parent(), event.key(), runs),
             CallRecord.summarize(
                 AttemptHistory.path(state, execution), execution.task(), Optional.empty()),
-            Optional.of(
-                new TaskExecution.ToolCallOrigin(NO_SESSION, event.key(), CHILD_RUN, arguments)),
             event.hasAgents(),
             new Outcome.Unknown("the child run holds the outcomes"),
             Optional.empty(),
@@ -89,19 +77,15 @@ public final class ReplacedChildRuns {
   public static boolean hasAgentWork(RunState state) {
     return AttemptHistory.of(state)
         .all()
-        .anyMatch(it -> isChild(it) ? it.writes() : it.origin().isPresent() || it.holdsAgentWork());
-  }
-
-  static boolean isChild(CallRecord entry) {
-    return entry.origin().isPresent() && entry.asked().tool().equals(CHILD_RUN);
+        .anyMatch(it -> it.isChildren() ? it.writes() : it.hasRequest() || it.holdsAgentWork());
   }
 
   static boolean hasKey(CallRecord entry, String key) {
-    return isChild(entry) && entry.asked().callId().equals(key);
+    return entry.origin() instanceof CallOrigin.Children it && it.key().equals(key);
   }
 
   private static Stream<String> runs(CallRecord entry) {
-    return entry.asked().arguments().path(RUNS).valueStream().map(JsonNode::asText);
+    return entry.origin() instanceof CallOrigin.Children it ? it.runs().stream() : Stream.empty();
   }
 
   // In the replaced child
@@ -112,8 +96,8 @@ public final class ReplacedChildRuns {
     List<InheritedCalls.Call> calls =
         history
             .all()
-            .filter(it -> it.origin().isPresent())
-            .sorted(Comparator.comparingLong(CallRecord::id))
+            .filter(CallRecord::hasRequest)
+            .sorted(Comparator.comparingLong(CallRecord::order))
             .map(ReplacedChildRuns::exportCall)
             .toList();
     var doubted =
@@ -185,7 +169,7 @@ public final class ReplacedChildRuns {
 
   // In the new child
 
-  /** Adds the calls as those of an earlier attempt. Negative ids order them before all others. */
+  /** Adds the calls as those of an earlier attempt. They come before all calls of this run. */
   static RunState inherit(RunState started, InheritedCalls inherited) {
     long retriedAt = inherited.retried() ? -1 : 0;
     RunState state =
@@ -197,10 +181,10 @@ public final class ReplacedChildRuns {
     AttemptHistory history =
         AttemptHistory.of(state)
             .withPlan(inherited.kept().orElse(List.of()), inherited.decisions());
-    long id = -inherited.calls().size();
+    long order = -inherited.calls().size();
     for (InheritedCalls.Call call : inherited.calls()) {
       Optional<ToolDefinition> tool = Optional.ofNullable(state.tools().get(call.tool()));
-      var origin =
+      var request =
           new TaskExecution.ToolCallOrigin(
               call.session(),
               call.callId(),
@@ -210,17 +194,13 @@ public final class ReplacedChildRuns {
               call.edited());
       var open = call.open().map(it -> asCalling(it, Stage.SENT, CallKind.TOOL, call.tool(), tool));
       CallSummary summary = CallRecord.summarize(call.path(), call.task(), open);
+      CallOrigin origin =
+          CallOrigin.Children.read(order, 0, request)
+              .orElse(new CallOrigin.InheritedAgent(order, Optional.of(request)));
       history =
           history.plus(
-              new CallRecord(
-                  id++,
-                  0,
-                  summary,
-                  Optional.of(origin),
-                  call.sideEffects(),
-                  call.outcome(),
-                  open,
-                  true));
+              new CallRecord(origin, summary, call.sideEffects(), call.outcome(), open, true));
+      order++;
     }
     for (InheritedCalls.TaskWrite write : inherited.doubted().orElse(List.of())) {
       Stage stage = write.raised() ? Stage.TOLD : Stage.SENT;
@@ -230,7 +210,9 @@ public final class ReplacedChildRuns {
           Optional.of(write.raised() && inherited.kept().isPresent() ? call.checked() : call);
       var summary = CallRecord.summarize(write.path(), write.task(), open);
       history =
-          history.plus(CallRecord.of(RunState.ROOT, summary.withResult(write.result()), open));
+          history.plus(
+              CallRecord.ofWrite(
+                  new CallOrigin.InheritedTask(), summary.withResult(write.result()), open));
     }
     return history.storeIn(state);
   }

@@ -10,6 +10,7 @@ import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.retry.RetryStep;
 import io.signalbox.runtime.run.state.AttemptHistory;
 import io.signalbox.runtime.run.state.CallRecord;
 import io.signalbox.runtime.run.state.RepairState;
@@ -45,14 +46,14 @@ public record AgentRetryHandler(DecisionContext context) {
             .filter(it -> it.asked().session().agent().equals(agent) && !isDeliveredMessage(it))
             .sorted(
                 Comparator.comparing(CallRecord::mayHaveTakenEffect)
-                    .thenComparingLong(CallRecord::id)
+                    .thenComparingLong(CallRecord::order)
                     .reversed())
             .limit(MAX_SHOWN_CALLS)
-            .sorted(Comparator.comparingLong(CallRecord::id))
+            .sorted(Comparator.comparingLong(CallRecord::order))
             .map(
                 it ->
                     new EarlierCall(
-                        run.id() + "-" + it.parent(),
+                        run.id() + "-" + it.origin().parent(),
                         it.asked().tool(),
                         it.sentArguments(),
                         it.asked().edited().isPresent(),
@@ -91,7 +92,8 @@ public record AgentRetryHandler(DecisionContext context) {
     List<CallRecord> refused = new ArrayList<>();
     for (CallRecord call : AttemptHistory.ofAgents(state, task)) {
       if (call.asked().callId().contains(RunWaits.RECEIVER_SEPARATOR)) {
-        refused.removeIf(it -> it.parent() != call.parent() && it.isRepeatedBy(call.asked()));
+        refused.removeIf(
+            it -> it.origin().parent() != call.origin().parent() && it.isRepeatedBy(call.asked()));
         Optional.of(call).filter(it -> isSessionRefusal(it.outcome())).ifPresent(refused::add);
       }
     }
@@ -107,13 +109,14 @@ public record AgentRetryHandler(DecisionContext context) {
    */
   public boolean tryAnswer(TaskExecution execution) {
     Optional<CallRecord> earlier =
-        repeated(execution).filter(it -> it.stepFor(true) == CallRecord.Step.REUSE).findFirst();
+        repeated(execution).filter(it -> it.rule().stepFor(true) == RetryStep.REUSE).findFirst();
     if (earlier.isPresent()) {
       Outcome outcome = earlier.get().outcome();
       if (outcome instanceof Outcome.Succeeded ok) {
         outcome = new Outcome.Succeeded(ok.result(), Usage.NONE, Optional.of(NOT_REPEATED));
       }
-      context.settle(execution, context.run().id() + "-" + earlier.get().id(), outcome, "answer");
+      context.settle(
+          execution, context.run().id() + "-" + earlier.get().order(), outcome, "answer");
     }
     return earlier.isPresent();
   }
@@ -150,7 +153,7 @@ public record AgentRetryHandler(DecisionContext context) {
     // A crew that has failed also continues if its agent asks again in the same attempt.
     Stream<CallRecord> crews =
         AttemptHistory.at(context.state(), execution)
-            .filter(it -> it.parent() == execution.parent() && it.holdsAgentWork())
+            .filter(it -> it.origin().parent() == execution.parent() && it.holdsAgentWork())
             .filter(it -> it.call().arguments().path("input").equals(arguments.path("input")));
     return Stream.concat(repeated(execution).filter(it -> it.open().isPresent()), crews)
         .findFirst();

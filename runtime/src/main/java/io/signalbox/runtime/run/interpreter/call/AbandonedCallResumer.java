@@ -5,6 +5,7 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.runtime.run.interpreter.agent.AgentRetryHandler;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.retry.RetryStep;
 import io.signalbox.runtime.run.state.CallRecord;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -33,9 +34,9 @@ public record AbandonedCallResumer(
       return isAgent && kind == CallKind.TOOL && agentRetries.tryAnswer(execution);
     }
     // An approver may have edited the arguments, or the outcome may have arrived during a wait.
-    CallRecord.Step step =
-        earlier.stepFor(isAgent || matcher.isSame(earlier.call().arguments(), arguments));
-    if (step == CallRecord.Step.RESUME) {
+    RetryStep step =
+        earlier.rule().stepFor(isAgent || matcher.isSame(earlier.call().arguments(), arguments));
+    if (step == RetryStep.RESUME) {
       resume(execution, earlier.open().orElseThrow());
       return true;
     }

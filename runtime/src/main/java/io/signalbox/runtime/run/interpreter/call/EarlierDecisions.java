@@ -18,6 +18,8 @@ import io.signalbox.runtime.policy.SteeredCallConfirmation;
 import io.signalbox.runtime.run.interpreter.authorization.CurrentConditions;
 import io.signalbox.runtime.run.interpreter.authorization.DeclaredApproval;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.retry.RetryRule;
+import io.signalbox.runtime.run.retry.RetryStep;
 import io.signalbox.runtime.run.state.AttemptHistory;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.ArrayList;
@@ -105,10 +107,12 @@ public record EarlierDecisions(RepeatMatcher matcher) {
   private Optional<CallDecision> findOverruled(List<CallDecision> votes, JsonNode arguments) {
     return votes.stream().noneMatch(CallDecision::objects)
         ? Optional.empty()
-        : Optional.of(votes.getLast())
-            .filter(
-                it ->
-                    !it.permits() || !matcher.isSameSince(it.id(), it.finalArguments(), arguments));
+        : Optional.of(votes.getLast()).filter(it -> stepAfter(it, arguments) == RetryStep.ASK);
+  }
+
+  private RetryStep stepAfter(CallDecision last, JsonNode arguments) {
+    RetryRule rule = last.permits() ? RetryRule.EDITED : RetryRule.REJECTED;
+    return rule.stepFor(matcher.isSameSince(last.id(), last.finalArguments(), arguments));
   }
 
   /** Returns the details with which an approval shows the earlier votes. */

@@ -23,6 +23,7 @@ import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRules;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
+import io.signalbox.runtime.run.retry.RetryStep;
 import io.signalbox.runtime.run.state.AttemptHistory;
 import io.signalbox.runtime.run.state.CallRecord;
 import io.signalbox.runtime.run.state.ChildRunCall;
@@ -90,21 +91,23 @@ public record RepairHandler(DecisionContext context) {
     boolean isSame =
         earlier.isPlanned()
             ? matcher.repeats(call, versions)
-            : matcher.isSameSince(earlier.id(), call.arguments(), arguments);
+            : matcher.isSameSince(earlier.order(), call.arguments(), arguments);
     boolean isChild = matcher.target().startsWith(CallKind.WORKFLOW.text());
     JsonNode version = arguments.path("version");
-    CallRecord.Step step =
-        earlier.stepFor(
-            isSame
-                && (!isChild
-                    || version.asText().equals("latest")
-                    || version.equals(call.arguments().path("version"))));
-    if (step == CallRecord.Step.RESUME) {
+    RetryStep step =
+        earlier
+            .rule()
+            .stepFor(
+                isSame
+                    && (!isChild
+                        || version.asText().equals("latest")
+                        || version.equals(call.arguments().path("version"))));
+    if (step == RetryStep.RESUME) {
       // The rules and the approvers must see the timestamps that will be sent.
       return Optional.of(
           call.calls(CallKind.TOOL) ? matcher.essence(call.arguments()) : call.arguments());
     }
-    if (step == CallRecord.Step.ASK && isChild && isReplaceable(matcher, call)) {
+    if (step == RetryStep.ASK && isChild && isReplaceable(matcher, call)) {
       return Optional.of(
           ChildRunCall.replacing(
               arguments,
@@ -169,12 +172,11 @@ public record RepairHandler(DecisionContext context) {
   }
 
   /** Reuses the earlier result or asks a person, and returns false for any other step. */
-  boolean answers(
-      RepeatMatcher matcher, CallRecord.Step step, CallSummary earlier, JsonNode arguments) {
+  boolean answers(RepeatMatcher matcher, RetryStep step, CallSummary earlier, JsonNode arguments) {
     switch (step) {
       case REUSE -> settle(matcher.execution(), earlier.key(), earlier);
       case ASK -> ask(matcher, earlier, arguments);
-      case RESUME, SEND -> {
+      case RESUME, SEND, EDIT -> {
         return false;
       }
     }

@@ -16,6 +16,7 @@ import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.ExpressionVariables;
+import io.signalbox.runtime.run.retry.TimestampComparator;
 import io.signalbox.runtime.run.state.AgentCall;
 import io.signalbox.runtime.run.state.AttemptHistory;
 import io.signalbox.runtime.run.state.CallRecord;
@@ -70,7 +71,8 @@ record RepeatMatcher(DecisionContext context, TaskExecution execution, String ta
         .min(Comparator.comparing(it -> it.call().result().isEmpty()))
         .or(
             () ->
-                open.filter(it -> isSameSince(it.id(), it.call().arguments(), versions.getLast())))
+                open.filter(
+                    it -> isSameSince(it.order(), it.call().arguments(), versions.getLast())))
         .or(() -> findMoved(isSame, versions.getFirst()).filter(isSame.or(_ -> open.isEmpty())))
         .or(() -> open);
   }
@@ -122,7 +124,7 @@ record RepeatMatcher(DecisionContext context, TaskExecution execution, String ta
   private Stream<CallRecord> stranded() {
     return AttemptHistory.of(context.state())
         .all()
-        .filter(it -> it.id() == RunState.ROOT)
+        .filter(CallRecord::isInheritedWrite)
         .filter(it -> !context.definition().steps().containsKey(it.call().task()))
         .map(it -> it.with(it.outcome(), Optional.empty()));
   }

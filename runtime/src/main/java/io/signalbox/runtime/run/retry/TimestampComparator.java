@@ -1,4 +1,4 @@
-package io.signalbox.runtime.run.interpreter.call;
+package io.signalbox.runtime.run.retry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Streams;
@@ -16,13 +16,13 @@ import java.util.stream.Stream;
  *
  * @param isFromClock whether a time of the later value, in seconds, cannot have come from data
  */
-record TimestampComparator(Instant since, Instant now, LongPredicate isFromClock) {
+public record TimestampComparator(Instant since, Instant now, LongPredicate isFromClock) {
   /** A date with a time, or the seconds or milliseconds since 1970. */
   private static final Pattern TIME =
       Pattern.compile(
           "(?<!\\d)(?:(\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:\\d\\d:\\d\\d)|(\\d{10})(?:\\d{3})?)(?:\\.\\d+)?(?!\\d)");
 
-  boolean matches(JsonNode earlier, JsonNode later) {
+  public boolean matches(JsonNode earlier, JsonNode later) {
     return earlier.equals(
         (a, b) -> a.getNodeType() == b.getNodeType() && matches(text(a), text(b)) ? 0 : 1, later);
   }
@@ -45,7 +45,7 @@ record TimestampComparator(Instant since, Instant now, LongPredicate isFromClock
   }
 
   /** Returns the times within a value, in seconds. */
-  static Stream<Long> timesIn(JsonNode value) {
+  public static Stream<Long> timesIn(JsonNode value) {
     return value.isContainerNode()
         ? value.valueStream().flatMap(TimestampComparator::timesIn)
         : TIME.matcher(text(value)).results().map(TimestampComparator::seconds);
