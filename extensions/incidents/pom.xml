@@ -10,7 +10,7 @@
     <dependency><groupId>io.signalbox</groupId><artifactId>analysis</artifactId></dependency>
     <dependency><groupId>io.signalbox</groupId><artifactId>text</artifactId></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
-    <dependency><groupId>io.signalbox</groupId><artifactId>runtime</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.signalbox</groupId><artifactId>engine</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.signalbox</groupId><artifactId>analysis</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

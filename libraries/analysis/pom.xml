@@ -11,7 +11,7 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- The tests of the runtime share the taint cases. Maven resolves this jar even in a build without tests, so it is never skipped. -->
+      <!-- The tests of the engine and the runtime share the taint cases. Maven resolves this jar even in a build without tests, so it is never skipped. -->
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions><execution><id>fixtures</id><goals><goal>test-jar</goal></goals>
           <configuration><skip>false</skip></configuration></execution></executions></plugin>

@@ -12,16 +12,16 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.signalbox.engine.policy.PolicyDecision;
+import io.signalbox.engine.run.interpreter.LoggedCallHistory;
+import io.signalbox.engine.run.interpreter.call.CallGate;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.runtime.policy.PolicyDecision;
-import io.signalbox.runtime.run.interpreter.LoggedCallHistory;
-import io.signalbox.runtime.run.interpreter.call.CallGate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the interpreter has the layers that docs/contributing/architecture.md shows. */
 interface InterpreterLayerChecks {
-  String INTERPRETER = ".runtime.run.interpreter";
+  String INTERPRETER = ".engine.run.interpreter";
 
   /** The subpackages from the lowest layer up. The interpreter's own package is the highest. */
   List<String> LAYERS =

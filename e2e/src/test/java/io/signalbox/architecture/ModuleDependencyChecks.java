@@ -14,6 +14,8 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.run.RunCommand;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -187,13 +189,18 @@ interface ModuleDependencyChecks {
         .as(module + " depends on " + (others.isEmpty() ? "no other module" : "only " + others));
   }
 
-  /** Follows the project's own classes, because a message in protocol may hold an actor. */
+  /**
+   * Follows the project's own classes, because a message in protocol may hold an actor. The
+   * interface of an entity's commands names all of them, so only the command in use is followed.
+   */
   private static boolean usesPekkoOrJdbc(JavaClass type, Set<JavaClass> visited) {
     if (!type.getName().startsWith(CompiledClasses.ROOT)) {
       return Stream.of("org.apache.pekko.", "java.sql.", "javax.sql.", "org.postgresql.")
           .anyMatch(type.getName()::startsWith);
     }
-    return visited.add(type)
+    return !type.isEquivalentTo(RunCommand.class)
+        && !type.isEquivalentTo(SessionCommand.class)
+        && visited.add(type)
         && type.getDirectDependenciesFromSelf().stream()
             .anyMatch(it -> usesPekkoOrJdbc(it.getTargetClass(), visited));
   }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Checks that decision code (the interpreter, the policy engine, every state and its components) is
  * pure. It may not use actors, the network, files, the clock, randomness or logs, and may use only
- * Jackson's tree model. A run's side effects belong in {@code run.entity}.
+ * Jackson's tree model. A run's side effects belong in {@code runtime.run.entity}.
  */
 interface PurityChecks {
   DescribedPredicate<JavaClass> OUTSIDE =
@@ -74,8 +74,9 @@ interface PurityChecks {
         type -> {
           JavaClass outermost = outermost(type);
           String in = outermost.getPackageName();
-          return (in.startsWith(root + ".runtime.run.") && !in.equals(root + ".runtime.run.entity"))
-              || in.equals(root + ".runtime.policy")
+          return (in.startsWith(root + ".engine.run.")
+                  && !in.matches(".*\\.run\\.(snapshot|history|dryrun)"))
+              || in.equals(root + ".engine.policy")
               || outermost.getSimpleName().endsWith("State");
         });
   }

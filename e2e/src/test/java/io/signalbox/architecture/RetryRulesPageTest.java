@@ -2,8 +2,8 @@ package io.signalbox.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.runtime.run.retry.RetryRule;
-import io.signalbox.runtime.run.retry.RetryStep;
+import io.signalbox.engine.run.retry.RetryRule;
+import io.signalbox.engine.run.retry.RetryStep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

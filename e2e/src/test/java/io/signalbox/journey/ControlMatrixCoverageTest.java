@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class ControlMatrixCoverageTest {
 
   private static final Path READERS =
-      Path.of("../runtime/src/main/java/io/signalbox/runtime/definition");
+      Path.of("../libraries/engine/src/main/java/io/signalbox/engine/definition");
 
   /** The tasks that reach a target, each with the rows that cover it. */
   private static final Map<String, Predicate<MatrixRow>> TASKS_WITH_ROWS =

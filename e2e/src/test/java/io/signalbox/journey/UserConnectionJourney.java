@@ -19,7 +19,7 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.account.ConnectionKey;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.connection.TenantConnectionSource;
-import io.signalbox.runtime.account.JdbcUserConnectionStore;
+import io.signalbox.runtime.access.account.JdbcUserConnectionStore;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.testing.TestTime;

@@ -12,7 +12,7 @@ import io.signalbox.bench.promise.OutsideWorld;
 import io.signalbox.bench.promise.ProgressRule;
 import io.signalbox.bench.promise.Step;
 import io.signalbox.bench.promise.Violation;
-import io.signalbox.runtime.action.ActionTable;
+import io.signalbox.runtime.run.claim.ActionTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

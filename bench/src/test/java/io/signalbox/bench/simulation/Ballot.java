@@ -2,11 +2,11 @@ package io.signalbox.bench.simulation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.run.RunCommand.Handling;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.signalbox.bench.simulation;
 
+import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.signalbox.bench.simulation;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.job.JobRequest;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.protocol.agent.SessionCommand;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

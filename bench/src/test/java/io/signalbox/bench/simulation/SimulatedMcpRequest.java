@@ -2,6 +2,8 @@ package io.signalbox.bench.simulation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Splitter;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.state.RunViews;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.mcp.McpRequestDecider;
 import io.signalbox.http.mcp.McpRequestDecider.Decision;
@@ -23,8 +25,6 @@ import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.runtime.catalog.ReviewedWrites;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.state.RunViews;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

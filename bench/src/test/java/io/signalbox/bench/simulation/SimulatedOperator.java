@@ -1,6 +1,9 @@
 package io.signalbox.bench.simulation;
 
 import io.signalbox.agents.session.SimulatedSession;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.state.RunPhase;
+import io.signalbox.engine.run.state.RunViews;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.agent.Mailbox;
@@ -9,9 +12,6 @@ import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunCommand.Handling;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.runtime.run.entity.SimulatedRun;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.state.RunPhase;
-import io.signalbox.runtime.run.state.RunViews;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

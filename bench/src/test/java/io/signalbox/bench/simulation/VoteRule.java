@@ -1,6 +1,6 @@
 package io.signalbox.bench.simulation;
 
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

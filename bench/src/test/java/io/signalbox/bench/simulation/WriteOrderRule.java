@@ -1,10 +1,10 @@
 package io.signalbox.bench.simulation;
 
 import io.signalbox.bench.promise.Violation;
+import io.signalbox.engine.run.state.JobEventApplier;
 import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolRisk;
-import io.signalbox.runtime.run.state.JobEventApplier;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package io.signalbox.evaluation.recording;
 
+import io.signalbox.engine.run.state.RunState;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.run.RunEventBatch;
-import io.signalbox.runtime.run.state.RunState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

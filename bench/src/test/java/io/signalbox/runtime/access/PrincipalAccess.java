@@ -1,7 +1,7 @@
 package io.signalbox.runtime.access;
 
+import io.signalbox.engine.policy.tenant.TenantRules;
 import io.signalbox.protocol.access.Principal;
-import io.signalbox.runtime.catalog.TenantRules;
 
 /** Gives the simulator {@link PrincipalResolver}, which is private to this package. */
 public final class PrincipalAccess {

@@ -1,13 +1,13 @@
 package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.definition.DefinitionReader;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.mcp.McpPins;
 import io.signalbox.protocol.mcp.McpServerDefinition;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.McpServerRepository.McpToolMapper;
-import io.signalbox.runtime.definition.DefinitionReader;
 import java.util.List;
 
 /** Gives the simulator the catalog's own derivations, which are private to this package. */

@@ -1,13 +1,13 @@
 package io.signalbox.runtime.conversation;
 
 import io.signalbox.bench.simulation.SimulatedCluster;
+import io.signalbox.engine.run.state.ConversationProgress;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.conversation.ConversationEventBatch;
 import io.signalbox.protocol.conversation.ConversationId;
 import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.conversation.Remark;
 import io.signalbox.protocol.conversation.Share;
-import io.signalbox.runtime.run.state.ConversationProgress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

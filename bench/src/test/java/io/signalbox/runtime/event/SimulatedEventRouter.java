@@ -2,15 +2,15 @@ package io.signalbox.runtime.event;
 
 import io.signalbox.bench.simulation.EventQueue;
 import io.signalbox.bench.simulation.SimulatedCluster;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.state.ListenEventApplier;
+import io.signalbox.engine.run.state.RunEffect;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.EventBacklog;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.runtime.event.EventDelivery.Lane;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.state.ListenEventApplier;
-import io.signalbox.runtime.run.state.RunEffect;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.signalbox.boot.database;
 
+import io.signalbox.engine.run.snapshot.RunSnapshot;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.protocol.journal.EncryptedSnapshot;
 import io.signalbox.protocol.journal.UnreadableRows;
@@ -7,7 +8,6 @@ import io.signalbox.protocol.support.cluster.FreshEntityIds;
 import io.signalbox.protocol.support.cluster.RecoveryGuard;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
 import io.signalbox.runtime.encryption.ContentKeyStore;
-import io.signalbox.runtime.run.entity.RunSnapshot;
 import io.signalbox.runtime.run.entity.RunSnapshotSerializer;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.StatementBatcher;

@@ -1,7 +1,7 @@
 package io.signalbox.boot.database;
 
 import io.signalbox.boot.postgres.RetryPause;
-import io.signalbox.runtime.failover.LostCommitDetector;
+import io.signalbox.runtime.run.failover.LostCommitDetector;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.ServerChanges;
 import java.io.InterruptedIOException;

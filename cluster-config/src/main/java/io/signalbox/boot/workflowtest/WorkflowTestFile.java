@@ -1,6 +1,13 @@
 package io.signalbox.boot.workflowtest;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.definition.DefinitionLimits;
+import io.signalbox.engine.definition.DefinitionPermissions;
+import io.signalbox.engine.definition.DefinitionReadResult;
+import io.signalbox.engine.definition.DefinitionReader;
+import io.signalbox.engine.definition.FunctionCatalogs;
+import io.signalbox.engine.definition.SchemaResources;
+import io.signalbox.engine.policy.tenant.TenantRules;
 import io.signalbox.http.rest.agent.AgentKind;
 import io.signalbox.http.rest.agent.ToolKind;
 import io.signalbox.protocol.Json;
@@ -16,13 +23,6 @@ import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.runtime.catalog.TenantRules;
-import io.signalbox.runtime.definition.DefinitionLimits;
-import io.signalbox.runtime.definition.DefinitionPermissions;
-import io.signalbox.runtime.definition.DefinitionReadResult;
-import io.signalbox.runtime.definition.DefinitionReader;
-import io.signalbox.runtime.definition.FunctionCatalogs;
-import io.signalbox.runtime.definition.SchemaResources;
 import io.signalbox.text.yaml.YamlDialect;
 import io.signalbox.text.yaml.YamlToJsonConverter;
 import java.io.IOException;

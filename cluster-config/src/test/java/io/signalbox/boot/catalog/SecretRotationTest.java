@@ -14,7 +14,7 @@ import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
-import io.signalbox.runtime.account.JdbcUserConnectionStore;
+import io.signalbox.runtime.access.account.JdbcUserConnectionStore;
 import io.signalbox.runtime.catalog.NodeCatalog;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.MasterKeyCheck;

@@ -1,11 +1,11 @@
 package io.signalbox.boot.catalog;
 
+import io.signalbox.engine.definition.DefinitionReader;
+import io.signalbox.engine.run.dryrun.DryRunExecutor;
+import io.signalbox.engine.run.interpreter.decision.RunBounds;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.NodeCatalog;
-import io.signalbox.runtime.definition.DefinitionReader;
-import io.signalbox.runtime.dryrun.DryRunExecutor;
 import io.signalbox.runtime.encryption.ContentKeyStore;
-import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import io.signalbox.runtime.storage.Database;
 import java.time.Duration;
 import java.util.List;

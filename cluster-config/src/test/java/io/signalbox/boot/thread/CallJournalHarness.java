@@ -10,9 +10,9 @@ import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.thread.CallJournalFixture.Call;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.support.concurrent.Blocking;
-import io.signalbox.runtime.calllog.CallLogSettings;
+import io.signalbox.runtime.modelcall.log.CallLogSettings;
+import io.signalbox.runtime.modelcall.store.CallLogBarrier;
 import io.signalbox.runtime.storage.Sql;
-import io.signalbox.runtime.thread.CallLogBarrier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +36,8 @@ abstract class CallJournalHarness {
   final Path spool;
   final List<CallJournalFixture> nodes = new ArrayList<>();
   final CallJournalFixture node;
-  private final Logger logger = (Logger) LoggerFactory.getLogger("io.signalbox.runtime.calllog");
+  private final Logger logger =
+      (Logger) LoggerFactory.getLogger("io.signalbox.runtime.modelcall.log");
   private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
 
   CallJournalHarness() throws IOException {

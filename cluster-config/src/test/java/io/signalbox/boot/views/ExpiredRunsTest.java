@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.runtime.retention.ExpiredRunFinder;
-import io.signalbox.runtime.retention.RetentionSettings;
+import io.signalbox.runtime.erasure.retention.ExpiredRunFinder;
+import io.signalbox.runtime.erasure.retention.RetentionSettings;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -6,7 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.run.RunCommand;
-import io.signalbox.runtime.wake.WakeService;
+import io.signalbox.runtime.run.timer.WakeService;
 import io.signalbox.testing.TestTime;
 import java.sql.SQLException;
 import java.time.Duration;

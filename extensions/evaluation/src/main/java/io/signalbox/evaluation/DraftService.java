@@ -20,9 +20,9 @@ import io.signalbox.protocol.catalog.WorkflowCatalog;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.tool.InternalTools;
-import io.signalbox.runtime.publication.CandidateDefinition;
-import io.signalbox.runtime.publication.DefinitionKey;
-import io.signalbox.runtime.publication.DefinitionMembers;
+import io.signalbox.runtime.catalog.publication.CandidateDefinition;
+import io.signalbox.runtime.catalog.publication.DefinitionKey;
+import io.signalbox.runtime.catalog.publication.DefinitionMembers;
 import java.util.Optional;
 
 /**

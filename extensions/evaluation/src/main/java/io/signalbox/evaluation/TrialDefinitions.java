@@ -5,7 +5,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.reference.ResourceId;
-import io.signalbox.runtime.publication.CandidateDefinition;
+import io.signalbox.runtime.catalog.publication.CandidateDefinition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.signalbox.extension.Extension;
 import io.signalbox.extension.ExtensionContext;
 import io.signalbox.http.RouteContext;
 import io.signalbox.http.core.HttpEndpoint;
-import io.signalbox.runtime.oidc.TokenSettings;
+import io.signalbox.runtime.access.oidc.TokenSettings;
 import java.util.List;
 
 /** Lets an identity provider provision people and groups. */

@@ -12,7 +12,7 @@ import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.runtime.access.PersonTable;
 import io.signalbox.runtime.access.ScimPrincipals;
 import io.signalbox.runtime.access.ScimTable;
-import io.signalbox.runtime.oidc.OidcIssuer;
+import io.signalbox.runtime.access.oidc.OidcIssuer;
 import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;

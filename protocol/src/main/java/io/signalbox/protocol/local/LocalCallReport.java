@@ -19,8 +19,8 @@ import java.util.Optional;
  * @param results the results that are new in the request, which follow its last assistant message
  * @param rewritable always true
  * @param denials the calls that guardrails have denied, by their index
- * @param approvers the people who may lift a denial, by its index. * @param guardrails the rules of
- *     the guardrails that named those people
+ * @param approvers the people who may lift a denial, by its index
+ * @param guardrails the rules of the guardrails that named those people
  */
 public record LocalCallReport(
     List<LocalToolCall> calls,

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.access;
 
+import io.signalbox.engine.policy.tenant.TenantRules;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.Sha256;
@@ -13,7 +14,6 @@ import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.audit.RefusalQueue;
-import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.catalog.TenantRulesCache;
 import io.signalbox.runtime.storage.Database;
 import java.sql.Connection;

@@ -7,7 +7,7 @@ import io.signalbox.protocol.access.ClientGrants;
 import io.signalbox.protocol.access.CredentialStore.Revocation;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.connection.SecretValue;
-import io.signalbox.runtime.oidc.IssuerTokens;
+import io.signalbox.runtime.access.oidc.IssuerTokens;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;

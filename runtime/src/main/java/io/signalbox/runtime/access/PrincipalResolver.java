@@ -2,6 +2,7 @@ package io.signalbox.runtime.access;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.signalbox.engine.policy.tenant.TenantRules;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.Membership;
@@ -10,7 +11,6 @@ import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.TenantRoles;
-import io.signalbox.runtime.catalog.TenantRules;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

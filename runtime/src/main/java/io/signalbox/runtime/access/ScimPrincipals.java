@@ -3,7 +3,7 @@ package io.signalbox.runtime.access;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Sets;
 import io.signalbox.protocol.access.Owner;
-import io.signalbox.runtime.oidc.OidcIssuer;
+import io.signalbox.runtime.access.oidc.OidcIssuer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;

@@ -10,7 +10,7 @@ import io.signalbox.protocol.access.Person;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.outage.NodeClock;
-import io.signalbox.runtime.oidc.OidcIssuer;
+import io.signalbox.runtime.access.oidc.OidcIssuer;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -2,7 +2,7 @@ package io.signalbox.runtime.access;
 
 import io.signalbox.protocol.access.CredentialStore.Revocation;
 import io.signalbox.protocol.access.Principal;
-import io.signalbox.runtime.oidc.TokenIdentity;
+import io.signalbox.runtime.access.oidc.TokenIdentity;
 import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;

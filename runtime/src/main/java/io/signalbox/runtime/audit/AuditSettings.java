@@ -1,6 +1,6 @@
 package io.signalbox.runtime.audit;
 
-import io.signalbox.runtime.settings.SettingChecks;
+import io.signalbox.protocol.support.settings.SettingChecks;
 import java.nio.file.Path;
 import java.time.Duration;
 

@@ -1,14 +1,14 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.engine.definition.DefinitionReadResult;
+import io.signalbox.engine.definition.DefinitionReader;
+import io.signalbox.engine.policy.delegation.DefinitionDelegationCheck.Finding;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.definition.WorkflowDefinition;
-import io.signalbox.runtime.definition.DefinitionReadResult;
-import io.signalbox.runtime.definition.DefinitionReader;
-import io.signalbox.runtime.delegation.DefinitionDelegationCheck.Finding;
 import io.signalbox.runtime.storage.Database;
 import java.sql.Connection;
 import java.sql.SQLException;

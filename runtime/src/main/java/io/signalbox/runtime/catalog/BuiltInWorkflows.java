@@ -2,12 +2,12 @@ package io.signalbox.runtime.catalog;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import io.signalbox.engine.definition.DefinitionReadResult;
+import io.signalbox.engine.definition.DefinitionReader;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.definition.WorkflowDefinition;
-import io.signalbox.runtime.definition.DefinitionReadResult;
-import io.signalbox.runtime.definition.DefinitionReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.engine.definition.DefinitionDigests;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
@@ -9,7 +10,6 @@ import io.signalbox.protocol.catalog.Catalog.Page;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.ResourceRows.Row;
-import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.storage.SqlConditions;
 import java.sql.Connection;
 import java.sql.SQLException;

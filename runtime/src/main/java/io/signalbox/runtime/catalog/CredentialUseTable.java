@@ -1,6 +1,7 @@
 package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.engine.policy.tenant.TenantRules;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.CredentialRules;
 import io.signalbox.protocol.access.Principal;

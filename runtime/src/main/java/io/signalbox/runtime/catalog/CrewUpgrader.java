@@ -1,14 +1,14 @@
 package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.engine.crew.CrewCompiler;
+import io.signalbox.engine.definition.DefinitionReadResult;
+import io.signalbox.engine.definition.DefinitionReader;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.WorkflowCatalog;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.tool.InternalTools;
-import io.signalbox.runtime.crew.CrewCompiler;
-import io.signalbox.runtime.definition.DefinitionReadResult;
-import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;

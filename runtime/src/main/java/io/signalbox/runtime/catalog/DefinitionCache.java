@@ -1,11 +1,12 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.engine.definition.DefinitionReadResult;
+import io.signalbox.engine.definition.DefinitionReader;
+import io.signalbox.engine.policy.tenant.AccessRules;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.definition.WorkflowDefinition;
-import io.signalbox.runtime.definition.DefinitionReadResult;
-import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.storage.Database;
 import java.util.List;
 import java.util.Map;

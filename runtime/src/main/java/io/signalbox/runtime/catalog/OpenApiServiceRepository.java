@@ -1,6 +1,7 @@
 package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.definition.DefinitionDigests;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.catalog.Catalog;
@@ -9,7 +10,6 @@ import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;

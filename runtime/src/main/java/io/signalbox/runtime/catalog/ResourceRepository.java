@@ -1,6 +1,9 @@
 package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.definition.DefinitionDigests;
+import io.signalbox.engine.definition.DefinitionReader;
+import io.signalbox.engine.definition.TimeSchedule;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.WorkflowRef;
@@ -10,12 +13,9 @@ import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.InternalTools;
-import io.signalbox.runtime.definition.DefinitionDigests;
-import io.signalbox.runtime.definition.DefinitionReader;
-import io.signalbox.runtime.definition.TimeSchedule;
-import io.signalbox.runtime.publication.DefinitionKey;
-import io.signalbox.runtime.publication.PublicationGate;
-import io.signalbox.runtime.schedule.ScheduleTable;
+import io.signalbox.runtime.catalog.publication.DefinitionKey;
+import io.signalbox.runtime.catalog.publication.PublicationGate;
+import io.signalbox.runtime.event.schedule.ScheduleTable;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;

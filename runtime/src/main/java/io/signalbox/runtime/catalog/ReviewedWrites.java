@@ -1,10 +1,11 @@
 package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.definition.RejectionRule;
+import io.signalbox.engine.policy.tenant.TenantRules;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowTask;
-import io.signalbox.runtime.definition.RejectionRule;
 import java.time.Instant;
 import java.util.function.Predicate;
 

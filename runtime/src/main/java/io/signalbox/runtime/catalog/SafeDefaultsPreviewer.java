@@ -1,6 +1,11 @@
 package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.policy.delegation.AdoptionRules;
+import io.signalbox.engine.policy.tenant.AccessRules;
+import io.signalbox.engine.policy.tenant.CallAddress;
+import io.signalbox.engine.policy.tenant.GuardedTools;
+import io.signalbox.engine.policy.tenant.TenantRules;
 import io.signalbox.protocol.access.AccessSettings;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.access.SafeDefaults;
@@ -18,7 +23,6 @@ import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.run.WriteRule;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.runtime.delegation.AdoptionRules;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

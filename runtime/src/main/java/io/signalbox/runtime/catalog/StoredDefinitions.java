@@ -1,5 +1,8 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.engine.definition.DefinitionReadResult;
+import io.signalbox.engine.definition.DefinitionReader;
+import io.signalbox.engine.policy.condition.CompiledPolicy;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.access.WorkflowAuthor;
@@ -19,9 +22,6 @@ import io.signalbox.protocol.reference.ReferenceExtractor;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.reference.ResourceReference;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.runtime.definition.DefinitionReadResult;
-import io.signalbox.runtime.definition.DefinitionReader;
-import io.signalbox.runtime.policy.condition.CompiledPolicy;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;

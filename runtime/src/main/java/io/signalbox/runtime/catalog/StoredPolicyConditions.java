@@ -2,7 +2,7 @@ package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.runtime.policy.condition.CompiledPolicy;
+import io.signalbox.engine.policy.condition.CompiledPolicy;
 
 /**
  * Stores conditions that read {@code shell} or {@code edit} in a field that earlier versions

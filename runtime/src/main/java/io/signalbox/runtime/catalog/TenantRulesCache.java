@@ -1,5 +1,6 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.engine.policy.tenant.TenantRules;
 import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.outage.OutageSettings;
 import java.util.Set;

@@ -1,6 +1,9 @@
 package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.definition.DecisionFlow;
+import io.signalbox.engine.definition.RejectionRule;
+import io.signalbox.engine.eventfilter.EventRoutingKey;
 import io.signalbox.jq.FieldTracker.Places;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.CausingPerson;
@@ -30,9 +33,6 @@ import io.signalbox.protocol.tool.ActionDeclaration;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.catalog.StoredDefinitions.Entry;
-import io.signalbox.runtime.definition.DecisionFlow;
-import io.signalbox.runtime.definition.RejectionRule;
-import io.signalbox.runtime.match.EventRoutingKey;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;

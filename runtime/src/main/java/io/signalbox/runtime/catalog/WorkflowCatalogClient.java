@@ -2,6 +2,9 @@ package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.engine.definition.DefinitionReadResult;
+import io.signalbox.engine.definition.RejectionRule;
+import io.signalbox.engine.policy.tenant.TenantRules;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
@@ -18,8 +21,6 @@ import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
-import io.signalbox.runtime.definition.DefinitionReadResult;
-import io.signalbox.runtime.definition.RejectionRule;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

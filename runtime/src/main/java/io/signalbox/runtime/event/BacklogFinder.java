@@ -2,6 +2,8 @@ package io.signalbox.runtime.event;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Comparators;
+import io.signalbox.engine.eventfilter.EventMatcher;
+import io.signalbox.engine.eventfilter.EventRoutingKey;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.EventFilter;
@@ -11,8 +13,6 @@ import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.event.EventDelivery.Lane;
 import io.signalbox.runtime.event.EventInbox.EventKey;
 import io.signalbox.runtime.event.SubscriptionTable.Subscription;
-import io.signalbox.runtime.match.EventMatcher;
-import io.signalbox.runtime.match.EventRoutingKey;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;

@@ -2,7 +2,7 @@ package io.signalbox.runtime.event;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.signalbox.runtime.settings.SettingChecks;
+import io.signalbox.protocol.support.settings.SettingChecks;
 import java.time.Duration;
 
 /** The settings of event routing. Each key is described in reference.conf. */

@@ -1,6 +1,8 @@
 package io.signalbox.runtime.event;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.eventfilter.EventMatcher;
+import io.signalbox.engine.eventfilter.EventRoutingKey;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
@@ -17,8 +19,6 @@ import io.signalbox.runtime.event.EventInbox.Arrival;
 import io.signalbox.runtime.event.EventInbox.EventKey;
 import io.signalbox.runtime.event.EventStore.PublicationWriter.Published;
 import io.signalbox.runtime.event.SubscriptionTable.Subscription;
-import io.signalbox.runtime.match.EventMatcher;
-import io.signalbox.runtime.match.EventRoutingKey;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;

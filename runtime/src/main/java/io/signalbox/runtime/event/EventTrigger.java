@@ -1,13 +1,13 @@
 package io.signalbox.runtime.event;
 
 import com.fasterxml.jackson.databind.node.NullNode;
+import io.signalbox.engine.definition.DefinitionReader;
+import io.signalbox.engine.eventfilter.EventFilterResolver;
+import io.signalbox.engine.policy.tenant.AccessRules;
 import io.signalbox.jq.ExpressionException;
 import io.signalbox.protocol.definition.EventConsumption;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.event.EventAudience;
-import io.signalbox.runtime.catalog.AccessRules;
-import io.signalbox.runtime.definition.DefinitionReader;
-import io.signalbox.runtime.match.EventFilterResolver;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package io.signalbox.runtime.event;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.eventfilter.EventRoutingKey;
+import io.signalbox.engine.run.state.ListenEventApplier;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.runtime.match.EventRoutingKey;
-import io.signalbox.runtime.run.state.ListenEventApplier;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;

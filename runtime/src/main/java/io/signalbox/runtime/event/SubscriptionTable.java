@@ -1,9 +1,9 @@
 package io.signalbox.runtime.event;
 
+import io.signalbox.engine.eventfilter.EventRoutingKey;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.EventFilter;
-import io.signalbox.runtime.match.EventRoutingKey;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -2,13 +2,13 @@ package io.signalbox.runtime.event;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.signalbox.engine.eventfilter.EventMatcher;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.EventConsumption.Mode;
 import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.runtime.event.EventInbox.Arrival;
-import io.signalbox.runtime.match.EventMatcher;
 import io.signalbox.runtime.storage.Sql;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;

@@ -1,12 +1,12 @@
 package io.signalbox.runtime.view;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.signalbox.engine.run.interpreter.authorization.ApprovalRules;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.view.Views.Page;
-import io.signalbox.runtime.run.interpreter.authorization.ApprovalRules;
 import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;

@@ -5,7 +5,7 @@ import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.audit.ChainHead;
-import io.signalbox.runtime.failover.AffectedRunTable;
+import io.signalbox.runtime.run.failover.AffectedRunTable;
 import io.signalbox.runtime.storage.BulkRows;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.engine.run.action.ActionRow;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.action.Action;
@@ -9,11 +10,10 @@ import io.signalbox.protocol.action.McpRequestLog;
 import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.view.Views;
-import io.signalbox.runtime.action.ActionCorrector;
-import io.signalbox.runtime.action.ActionTable;
-import io.signalbox.runtime.action.ActionTable.Stored;
 import io.signalbox.runtime.encryption.ContentKeyStore;
-import io.signalbox.runtime.run.action.ActionRow;
+import io.signalbox.runtime.run.claim.ActionCorrector;
+import io.signalbox.runtime.run.claim.ActionTable;
+import io.signalbox.runtime.run.claim.ActionTable.Stored;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.engine.run.history.HistoryEventMapper;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionEventBatch;
@@ -9,8 +10,8 @@ import io.signalbox.protocol.view.Views;
 import io.signalbox.protocol.view.Views.HistoryEvent;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
-import io.signalbox.runtime.history.CallStateReader;
-import io.signalbox.runtime.history.RunRowReader;
+import io.signalbox.runtime.run.journal.CallStateReader;
+import io.signalbox.runtime.run.journal.RunRowReader;
 import io.signalbox.runtime.storage.Sql;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;

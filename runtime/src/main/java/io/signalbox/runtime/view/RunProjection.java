@@ -1,5 +1,6 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.engine.run.state.ApprovalEventApplier;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.account.ConsentWait;
@@ -9,7 +10,6 @@ import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.ListenMatch;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
-import io.signalbox.runtime.run.state.ApprovalEventApplier;
 import io.signalbox.runtime.view.RunViewRow.Hold;
 import io.signalbox.runtime.view.RunViewRow.Open;
 import java.time.Instant;

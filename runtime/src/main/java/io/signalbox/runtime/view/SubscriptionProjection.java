@@ -1,12 +1,12 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.engine.run.state.ListenEventApplier;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.ListenMatch;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.event.SubscriptionTable;
 import io.signalbox.runtime.event.SubscriptionTable.Subscription;
-import io.signalbox.runtime.run.state.ListenEventApplier;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.signalbox.runtime.view;
 
 import com.google.common.collect.Comparators;
-import io.signalbox.runtime.settings.SettingChecks;
+import io.signalbox.protocol.support.settings.SettingChecks;
 import java.time.Duration;
 
 /** The settings for reading the journal into views. Each key is described in reference.conf. */

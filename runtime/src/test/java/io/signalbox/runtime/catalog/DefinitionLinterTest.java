@@ -2,7 +2,7 @@ package io.signalbox.runtime.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.runtime.run.interpreter.RunSimulator;
+import io.signalbox.engine.run.interpreter.RunSimulator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -16,7 +16,7 @@ import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
-import io.signalbox.runtime.history.CallStateReader;
+import io.signalbox.runtime.run.journal.CallStateReader;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

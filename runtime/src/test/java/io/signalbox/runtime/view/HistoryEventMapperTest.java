@@ -7,6 +7,7 @@ import static io.signalbox.runtime.view.RunEventBatchBuilder.succeeded;
 import static io.signalbox.runtime.view.RunEventBatchBuilder.task;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.engine.run.history.HistoryEventMapper;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;

@@ -4,6 +4,20 @@ import io.signalbox.bench.simulation.DecidedInput;
 import io.signalbox.bench.simulation.SimulatedCluster;
 import io.signalbox.bench.simulation.SimulatedEntity;
 import io.signalbox.bench.simulation.SimulatedFault;
+import io.signalbox.engine.policy.tenant.TenantRules;
+import io.signalbox.engine.run.action.ActionLedger;
+import io.signalbox.engine.run.effect.RunEffectDeriver;
+import io.signalbox.engine.run.interpreter.MigrationChecker;
+import io.signalbox.engine.run.interpreter.RetryPlanner;
+import io.signalbox.engine.run.interpreter.RunInputValidator;
+import io.signalbox.engine.run.interpreter.RunInterpreter;
+import io.signalbox.engine.run.interpreter.decision.RunBounds;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.snapshot.RunSnapshot;
+import io.signalbox.engine.run.state.DueTimes;
+import io.signalbox.engine.run.state.RunStartInfo;
+import io.signalbox.engine.run.state.RunState;
+import io.signalbox.engine.run.state.RunViews;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.WorkflowDefinition;
@@ -15,19 +29,6 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.StartRun;
-import io.signalbox.runtime.catalog.TenantRules;
-import io.signalbox.runtime.run.action.ActionLedger;
-import io.signalbox.runtime.run.effect.RunEffectDeriver;
-import io.signalbox.runtime.run.interpreter.MigrationChecker;
-import io.signalbox.runtime.run.interpreter.RetryPlanner;
-import io.signalbox.runtime.run.interpreter.RunInputValidator;
-import io.signalbox.runtime.run.interpreter.RunInterpreter;
-import io.signalbox.runtime.run.interpreter.decision.RunBounds;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.state.DueTimes;
-import io.signalbox.runtime.run.state.RunStartInfo;
-import io.signalbox.runtime.run.state.RunState;
-import io.signalbox.runtime.run.state.RunViews;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -502,12 +503,12 @@ public final class SimulatedRun extends SimulatedEntity<RunState, RunEventBatch>
 
   @Override
   protected Object toSnapshot(RunState current) {
-    return RunSnapshot.of(new RunEntity.PersistedRun(current, "", false));
+    return RunSnapshot.of(current, "", false);
   }
 
   @Override
   protected RunState fromSnapshot(Object stored) {
-    return ((RunSnapshot) stored).toPersistedRun().state();
+    return ((RunSnapshot) stored).toState();
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.signalbox.runtime.run.entity;
 
 import io.signalbox.bench.simulation.SimulatedCluster;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.state.RunEffect;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowDefinition;
@@ -9,8 +11,6 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.runtime.catalog.DefinitionCache;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.state.RunEffect;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;

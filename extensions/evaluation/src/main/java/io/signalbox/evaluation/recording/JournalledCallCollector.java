@@ -1,6 +1,7 @@
 package io.signalbox.evaluation.recording;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.run.state.RunState;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.encryption.ContentRestorer;
@@ -13,7 +14,6 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.runtime.run.state.RunState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

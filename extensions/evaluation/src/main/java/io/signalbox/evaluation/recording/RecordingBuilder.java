@@ -21,7 +21,7 @@ import io.signalbox.protocol.run.ReplayMatch;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.replay.RecordedMessages;
 import io.signalbox.replay.RequestFeatures;
-import io.signalbox.runtime.transcript.LocalToolRisk;
+import io.signalbox.runtime.modelcall.taint.LocalToolRisk;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;

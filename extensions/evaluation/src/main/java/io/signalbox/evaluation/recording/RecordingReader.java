@@ -2,6 +2,7 @@ package io.signalbox.evaluation.recording;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.engine.run.state.RunState;
 import io.signalbox.extension.ActivityStores;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
@@ -21,8 +22,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ThreadStore;
-import io.signalbox.runtime.run.state.RunState;
-import io.signalbox.runtime.thread.ThreadCallReader;
+import io.signalbox.runtime.modelcall.store.ThreadCallReader;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

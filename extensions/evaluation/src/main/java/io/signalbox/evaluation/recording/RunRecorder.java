@@ -2,6 +2,7 @@ package io.signalbox.evaluation.recording;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.engine.run.state.RunState;
 import io.signalbox.extension.ActivityStores;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
@@ -30,8 +31,7 @@ import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolRisk;
-import io.signalbox.runtime.history.RunJournalReader;
-import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.journal.RunJournalReader;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -9,7 +9,7 @@ import io.signalbox.protocol.quota.EvaluationRuns;
 import io.signalbox.replay.TextDecision;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.erasure.CaseContentCodec;
-import io.signalbox.runtime.recording.ReplayTable;
+import io.signalbox.runtime.run.recording.ReplayTable;
 import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;

@@ -2,8 +2,8 @@ package io.signalbox.evaluation.store;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.signalbox.protocol.LowerCaseEnum;
-import io.signalbox.runtime.publication.CandidateDefinition;
-import io.signalbox.runtime.publication.DefinitionMembers;
+import io.signalbox.runtime.catalog.publication.CandidateDefinition;
+import io.signalbox.runtime.catalog.publication.DefinitionMembers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

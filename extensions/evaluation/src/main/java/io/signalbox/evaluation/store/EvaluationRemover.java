@@ -2,8 +2,8 @@ package io.signalbox.evaluation.store;
 
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.runtime.catalog.publication.PublicationGate;
 import io.signalbox.runtime.erasure.SuiteCaseEraser;
-import io.signalbox.runtime.publication.PublicationGate;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,6 +1,6 @@
 package io.signalbox.evaluation.store;
 
-import io.signalbox.runtime.publication.TrialScore;
+import io.signalbox.runtime.catalog.publication.TrialScore;
 import java.util.HashMap;
 import java.util.Map;
 

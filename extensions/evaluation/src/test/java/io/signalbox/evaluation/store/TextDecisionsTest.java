@@ -13,7 +13,7 @@ import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.replay.ReplayVerdict;
 import io.signalbox.replay.TextDecision;
 import io.signalbox.replay.TextDifference;
-import io.signalbox.runtime.publication.TrialScore;
+import io.signalbox.runtime.catalog.publication.TrialScore;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.signalbox.incidents.diagnosis;
 
+import io.signalbox.engine.run.action.ActionRow;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Visibility;
@@ -9,7 +10,6 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
-import io.signalbox.runtime.run.action.ActionRow;
 import io.signalbox.runtime.storage.EntityJournalReader;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;

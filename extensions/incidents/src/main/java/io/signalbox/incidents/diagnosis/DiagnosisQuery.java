@@ -24,7 +24,7 @@ import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.view.AffectedRun;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.event.MissedEventQuery;
-import io.signalbox.runtime.failover.AffectedRunTable;
+import io.signalbox.runtime.run.failover.AffectedRunTable;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
 import io.signalbox.runtime.view.OwnerColumns;

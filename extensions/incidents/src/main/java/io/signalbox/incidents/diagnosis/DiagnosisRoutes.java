@@ -14,7 +14,7 @@ import io.signalbox.protocol.support.concurrent.ClientPolicy;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
 import io.signalbox.protocol.support.settings.SettingsBinder;
 import io.signalbox.runtime.encryption.ContentKeyStore;
-import io.signalbox.runtime.history.RunJournalReader;
+import io.signalbox.runtime.run.journal.RunJournalReader;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.view.ViewQueryExecutor;
 import io.signalbox.runtime.view.ViewSettings;

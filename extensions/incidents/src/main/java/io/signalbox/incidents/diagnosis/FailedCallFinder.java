@@ -1,6 +1,8 @@
 package io.signalbox.incidents.diagnosis;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.run.state.CallEventApplier;
+import io.signalbox.engine.run.state.ChildRunCall;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Cause;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Kind;
 import io.signalbox.protocol.ErrorCode;
@@ -11,8 +13,6 @@ import io.signalbox.protocol.run.CallTimeline.Recorded;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
-import io.signalbox.runtime.run.state.CallEventApplier;
-import io.signalbox.runtime.run.state.ChildRunCall;
 import io.signalbox.runtime.view.CallSample;
 import java.util.ArrayList;
 import java.util.Collection;

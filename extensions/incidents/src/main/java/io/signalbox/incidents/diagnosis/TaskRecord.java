@@ -1,6 +1,7 @@
 package io.signalbox.incidents.diagnosis;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.run.state.ChildRunCall;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallTimeline;
@@ -10,7 +11,6 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.run.WriteRule;
-import io.signalbox.runtime.run.state.ChildRunCall;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

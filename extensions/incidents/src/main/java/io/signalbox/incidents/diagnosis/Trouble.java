@@ -1,9 +1,9 @@
 package io.signalbox.incidents.diagnosis;
 
+import io.signalbox.engine.run.job.UnfinishedJobCheck;
 import io.signalbox.incidents.activity.CallSeries;
 import io.signalbox.incidents.activity.ProblemKind;
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.runtime.run.job.UnfinishedJobCheck;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

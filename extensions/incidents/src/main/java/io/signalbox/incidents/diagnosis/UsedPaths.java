@@ -1,7 +1,7 @@
 package io.signalbox.incidents.diagnosis;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.runtime.definition.StringInterpolation;
+import io.signalbox.engine.definition.StringInterpolation;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -22,7 +22,7 @@ import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.WorkflowCatalog;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
-import io.signalbox.runtime.oidc.TokenIdentity;
+import io.signalbox.runtime.access.oidc.TokenIdentity;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
 import io.signalbox.runtime.view.OwnerColumns;

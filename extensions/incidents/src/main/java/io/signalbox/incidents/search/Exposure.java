@@ -3,7 +3,7 @@ package io.signalbox.incidents.search;
 import io.signalbox.protocol.run.CallTimeline.Recorded;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.view.Views.HistoryEvent;
-import io.signalbox.runtime.thread.ThreadSearcher;
+import io.signalbox.runtime.modelcall.store.ThreadSearcher;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -4,7 +4,7 @@ import io.signalbox.extension.ActivityStores;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.Stored;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
-import io.signalbox.runtime.history.RunRowReader;
+import io.signalbox.runtime.run.journal.RunRowReader;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

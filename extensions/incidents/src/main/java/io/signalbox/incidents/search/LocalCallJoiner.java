@@ -9,7 +9,7 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.runtime.thread.ReportedResult;
+import io.signalbox.runtime.modelcall.store.ReportedResult;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

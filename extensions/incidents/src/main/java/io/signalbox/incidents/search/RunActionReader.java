@@ -18,7 +18,7 @@ import io.signalbox.protocol.run.RecordedApproval;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.protocol.tool.InternalTools;
-import io.signalbox.runtime.thread.ReportedResult;
+import io.signalbox.runtime.modelcall.store.ReportedResult;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

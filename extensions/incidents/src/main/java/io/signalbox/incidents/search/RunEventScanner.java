@@ -1,6 +1,7 @@
 package io.signalbox.incidents.search;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.run.history.HistoryEventMapper;
 import io.signalbox.extension.ActivityStores;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Owner;
@@ -8,7 +9,6 @@ import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.view.Views.HistoryEvent;
-import io.signalbox.runtime.view.HistoryEventMapper;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.signalbox.incidents.search;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.extension.ActivityStores;
-import io.signalbox.runtime.thread.ThreadSearcher;
+import io.signalbox.runtime.modelcall.store.ThreadSearcher;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;

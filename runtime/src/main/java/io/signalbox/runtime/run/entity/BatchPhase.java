@@ -1,9 +1,9 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.engine.run.state.RunState;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.run.entity.BatchProcessor.DecidedBatch;
-import io.signalbox.runtime.run.state.RunState;
 import java.util.Optional;
 
 /**

@@ -1,18 +1,18 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.engine.policy.tenant.TenantRules;
+import io.signalbox.engine.run.action.ActionLedger;
+import io.signalbox.engine.run.interpreter.decision.RunBounds;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.state.RunState;
+import io.signalbox.engine.run.state.RunViews;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.runtime.action.ActionStore;
-import io.signalbox.runtime.catalog.TenantRules;
-import io.signalbox.runtime.run.action.ActionLedger;
-import io.signalbox.runtime.run.interpreter.decision.RunBounds;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.state.RunState;
-import io.signalbox.runtime.run.state.RunViews;
+import io.signalbox.runtime.run.claim.ActionStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

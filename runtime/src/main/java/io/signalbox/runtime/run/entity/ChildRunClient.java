@@ -1,6 +1,9 @@
 package io.signalbox.runtime.run.entity;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.run.state.ChildRunCall;
+import io.signalbox.engine.run.state.ChildRunEventApplier;
+import io.signalbox.engine.run.state.RunEffect;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
@@ -20,9 +23,6 @@ import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.catalog.DefinitionCache;
-import io.signalbox.runtime.run.state.ChildRunCall;
-import io.signalbox.runtime.run.state.ChildRunEventApplier;
-import io.signalbox.runtime.run.state.RunEffect;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,9 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.engine.run.job.CallTracing;
+import io.signalbox.engine.run.state.RunState;
+import io.signalbox.engine.run.state.TaskExecution;
+import io.signalbox.engine.run.state.TaskState;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.Outcome;
@@ -7,10 +11,6 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.trace.SpanId;
 import io.signalbox.protocol.trace.Traces;
-import io.signalbox.runtime.run.job.CallTracing;
-import io.signalbox.runtime.run.state.RunState;
-import io.signalbox.runtime.run.state.TaskExecution;
-import io.signalbox.runtime.run.state.TaskState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.engine.policy.tenant.TenantRules;
+import io.signalbox.engine.run.state.RunEffect;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.SessionCommand;
@@ -12,8 +14,6 @@ import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.cluster.UnjournalledCalls;
 import io.signalbox.protocol.support.concurrent.Blocking;
-import io.signalbox.runtime.catalog.TenantRules;
-import io.signalbox.runtime.run.state.RunEffect;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,14 +1,14 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.engine.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.state.RunPhase;
+import io.signalbox.engine.run.state.RunState;
+import io.signalbox.engine.run.state.RunViews;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
-import io.signalbox.runtime.failover.PendingSuspensions;
-import io.signalbox.runtime.failover.PendingSuspensions.Suspension;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.state.RunPhase;
-import io.signalbox.runtime.run.state.RunState;
-import io.signalbox.runtime.run.state.RunViews;
+import io.signalbox.runtime.run.failover.PendingSuspensions;
+import io.signalbox.runtime.run.failover.PendingSuspensions.Suspension;
 import java.util.List;
 import java.util.Optional;
 

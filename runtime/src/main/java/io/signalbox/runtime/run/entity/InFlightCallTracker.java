@@ -1,12 +1,12 @@
 package io.signalbox.runtime.run.entity;
 
 import com.google.common.collect.Sets;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.state.RunPhase;
+import io.signalbox.engine.run.state.RunState;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.cluster.UnjournalledCalls;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.state.RunPhase;
-import io.signalbox.runtime.run.state.RunState;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

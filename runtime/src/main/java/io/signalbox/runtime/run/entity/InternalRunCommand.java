@@ -1,6 +1,11 @@
 package io.signalbox.runtime.run.entity;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.policy.tenant.TenantRules;
+import io.signalbox.engine.run.interpreter.MigrationChecker;
+import io.signalbox.engine.run.interpreter.decision.PlannedRetry;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.state.RunEffect;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.blob.JsonBlob;
@@ -13,11 +18,6 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.runtime.catalog.DefinitionCache;
-import io.signalbox.runtime.catalog.TenantRules;
-import io.signalbox.runtime.run.interpreter.MigrationChecker;
-import io.signalbox.runtime.run.interpreter.decision.PlannedRetry;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.state.RunEffect;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

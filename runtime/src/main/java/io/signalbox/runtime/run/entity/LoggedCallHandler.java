@@ -3,6 +3,8 @@ package io.signalbox.runtime.run.entity;
 import static io.signalbox.runtime.run.entity.RunEntityComponents.EFFECTS;
 import static io.signalbox.runtime.run.entity.RunEntityComponents.refuse;
 
+import io.signalbox.engine.run.interpreter.LoggedCallHistory;
+import io.signalbox.engine.run.state.RunState;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.calllog.AdoptCall;
@@ -17,8 +19,6 @@ import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.support.crypto.TimeOrderedIds;
 import io.signalbox.runtime.run.entity.RunEntity.PersistedRun;
-import io.signalbox.runtime.run.interpreter.LoggedCallHistory;
-import io.signalbox.runtime.run.state.RunState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

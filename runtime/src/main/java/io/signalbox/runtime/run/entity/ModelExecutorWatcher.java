@@ -1,14 +1,14 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.engine.run.state.RunState;
+import io.signalbox.engine.run.state.TaskExecution;
+import io.signalbox.engine.run.state.TaskState;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunCommand.GoOn.Executing;
-import io.signalbox.runtime.run.state.RunState;
-import io.signalbox.runtime.run.state.TaskExecution;
-import io.signalbox.runtime.run.state.TaskState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,16 +1,16 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.engine.policy.tenant.TenantRules;
+import io.signalbox.engine.run.effect.RunEffectDeriver;
+import io.signalbox.engine.run.effect.WaitNotices;
+import io.signalbox.engine.run.interpreter.call.CallFinder;
+import io.signalbox.engine.run.interpreter.decision.FreezeRules;
+import io.signalbox.engine.run.state.RunEffect;
+import io.signalbox.engine.run.state.RunState;
+import io.signalbox.engine.run.state.RunWaits;
+import io.signalbox.engine.run.state.TaskExecution.ToolCallOrigin;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.RunCommand;
-import io.signalbox.runtime.catalog.TenantRules;
-import io.signalbox.runtime.run.effect.RunEffectDeriver;
-import io.signalbox.runtime.run.effect.WaitNotices;
-import io.signalbox.runtime.run.interpreter.call.CallFinder;
-import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
-import io.signalbox.runtime.run.state.RunEffect;
-import io.signalbox.runtime.run.state.RunState;
-import io.signalbox.runtime.run.state.RunWaits;
-import io.signalbox.runtime.run.state.TaskExecution.ToolCallOrigin;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;

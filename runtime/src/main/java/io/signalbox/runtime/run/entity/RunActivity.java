@@ -1,10 +1,10 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.engine.run.state.DueTimes;
+import io.signalbox.engine.run.state.RunPhase;
+import io.signalbox.engine.run.state.RunState;
+import io.signalbox.engine.run.state.RunViews;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.runtime.run.state.DueTimes;
-import io.signalbox.runtime.run.state.RunPhase;
-import io.signalbox.runtime.run.state.RunState;
-import io.signalbox.runtime.run.state.RunViews;
 import java.time.Instant;
 
 /** Pure tests of a run's state that determine whether its entity has to stay in memory. */

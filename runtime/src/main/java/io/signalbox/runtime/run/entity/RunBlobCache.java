@@ -1,6 +1,8 @@
 package io.signalbox.runtime.run.entity;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.state.RunState;
 import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.blob.BlobStore;
@@ -8,8 +10,6 @@ import io.signalbox.protocol.blob.JsonBlob;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.state.RunState;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;

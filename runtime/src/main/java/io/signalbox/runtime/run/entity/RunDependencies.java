@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.engine.run.interpreter.RunInterpreter;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.recording.ReplayStore;
@@ -7,11 +8,10 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.QuotaPrefetcher;
 import io.signalbox.protocol.support.settings.SettingKey;
-import io.signalbox.runtime.action.ActionStore;
 import io.signalbox.runtime.catalog.DefinitionCache;
 import io.signalbox.runtime.catalog.TenantRulesCache;
-import io.signalbox.runtime.history.RunJournalReader;
-import io.signalbox.runtime.run.interpreter.RunInterpreter;
+import io.signalbox.runtime.run.claim.ActionStore;
+import io.signalbox.runtime.run.journal.RunJournalReader;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;

@@ -3,6 +3,18 @@ package io.signalbox.runtime.run.entity;
 import static io.signalbox.runtime.run.entity.RunInputMapper.toInput;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.run.effect.LoadedInputMessages;
+import io.signalbox.engine.run.effect.RunEffectDeriver;
+import io.signalbox.engine.run.interpreter.RetryPlanner;
+import io.signalbox.engine.run.interpreter.decision.PlannedRetry;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.snapshot.RunSnapshot;
+import io.signalbox.engine.run.state.ConversationProgress;
+import io.signalbox.engine.run.state.ListenEventApplier;
+import io.signalbox.engine.run.state.RunEffect;
+import io.signalbox.engine.run.state.RunPhase;
+import io.signalbox.engine.run.state.RunState;
+import io.signalbox.engine.run.state.RunViews;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.calllog.AdoptCall;
@@ -18,17 +30,6 @@ import io.signalbox.protocol.support.cluster.FreshEntityIds;
 import io.signalbox.protocol.support.cluster.LocalShards;
 import io.signalbox.protocol.support.cluster.RecoveryGuard;
 import io.signalbox.protocol.trace.Traces;
-import io.signalbox.runtime.run.effect.LoadedInputMessages;
-import io.signalbox.runtime.run.effect.RunEffectDeriver;
-import io.signalbox.runtime.run.interpreter.RetryPlanner;
-import io.signalbox.runtime.run.interpreter.decision.PlannedRetry;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.state.ConversationProgress;
-import io.signalbox.runtime.run.state.ListenEventApplier;
-import io.signalbox.runtime.run.state.RunEffect;
-import io.signalbox.runtime.run.state.RunPhase;
-import io.signalbox.runtime.run.state.RunState;
-import io.signalbox.runtime.run.state.RunViews;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -81,7 +82,15 @@ public final class RunEntity
    * @param claimed whether the run ever had a value stored as a blob; its state then holds blob
    *     references
    */
-  public record PersistedRun(RunState state, String head, boolean claimed) {}
+  public record PersistedRun(RunState state, String head, boolean claimed) {
+    static PersistedRun of(RunSnapshot snapshot) {
+      return new PersistedRun(snapshot.toState(), snapshot.head(), snapshot.claimed());
+    }
+
+    RunSnapshot toSnapshot() {
+      return RunSnapshot.of(state, head, claimed);
+    }
+  }
 
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final RunSnapshotSerializer SNAPSHOTS = new RunSnapshotSerializer();
@@ -189,8 +198,8 @@ public final class RunEntity
   public SnapshotAdapter<PersistedRun> snapshotAdapter() {
     return recoveryGuard.snapshots(
         emptyState(),
-        persisted -> entity.cipher.encrypt(RunSnapshot.of(persisted), SNAPSHOTS),
-        stored -> ((RunSnapshot) entity.cipher.decrypt(stored, SNAPSHOTS)).toPersistedRun());
+        persisted -> entity.cipher.encrypt(persisted.toSnapshot(), SNAPSHOTS),
+        stored -> PersistedRun.of((RunSnapshot) entity.cipher.decrypt(stored, SNAPSHOTS)));
   }
 
   @Override

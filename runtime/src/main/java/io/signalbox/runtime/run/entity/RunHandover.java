@@ -1,11 +1,11 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.engine.run.state.RunState;
+import io.signalbox.engine.run.state.TaskExecution;
+import io.signalbox.engine.run.state.TaskState;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.RunCommand;
-import io.signalbox.runtime.run.state.RunState;
-import io.signalbox.runtime.run.state.TaskExecution;
-import io.signalbox.runtime.run.state.TaskState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.runtime.catalog.DefinitionCache;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.util.Optional;
 
 /** Translates the commands of a run's entity into the inputs of the interpreter. */

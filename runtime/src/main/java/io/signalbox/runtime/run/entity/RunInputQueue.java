@@ -1,13 +1,13 @@
 package io.signalbox.runtime.run.entity;
 
 import com.google.common.collect.Lists;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.runtime.run.entity.BatchProcessor.PendingInput;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

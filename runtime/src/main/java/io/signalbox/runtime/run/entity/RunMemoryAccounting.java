@@ -1,8 +1,8 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.engine.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.interpreter.decision.RunInput.MemoryExceeded.Bound;
 import io.signalbox.protocol.RunId;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.interpreter.decision.RunInput.MemoryExceeded.Bound;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;

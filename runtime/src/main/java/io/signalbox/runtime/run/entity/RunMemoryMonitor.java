@@ -1,11 +1,11 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.engine.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.interpreter.decision.RunInput.MemoryExceeded.Bound;
+import io.signalbox.engine.run.state.RunPhase;
+import io.signalbox.engine.run.state.RunState;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.JsonMemoryEstimator;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.interpreter.decision.RunInput.MemoryExceeded.Bound;
-import io.signalbox.runtime.run.state.RunPhase;
-import io.signalbox.runtime.run.state.RunState;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,5 +1,10 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.engine.run.state.RunStartInfo;
+import io.signalbox.engine.run.state.RunState;
+import io.signalbox.engine.run.state.RunViews;
+import io.signalbox.engine.run.state.TaskExecution;
+import io.signalbox.engine.run.state.TaskState;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
@@ -9,11 +14,6 @@ import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.trace.SpanId;
 import io.signalbox.protocol.trace.Traces;
-import io.signalbox.runtime.run.state.RunStartInfo;
-import io.signalbox.runtime.run.state.RunState;
-import io.signalbox.runtime.run.state.RunViews;
-import io.signalbox.runtime.run.state.TaskExecution;
-import io.signalbox.runtime.run.state.TaskState;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;

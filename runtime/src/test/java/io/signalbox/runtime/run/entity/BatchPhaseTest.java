@@ -2,15 +2,15 @@ package io.signalbox.runtime.run.entity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.engine.policy.tenant.TenantRules;
+import io.signalbox.engine.run.action.ActionLedger;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.state.RunState;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.runtime.catalog.TenantRules;
-import io.signalbox.runtime.run.action.ActionLedger;
 import io.signalbox.runtime.run.entity.BatchProcessor.DecidedBatch;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.state.RunState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -2,12 +2,12 @@ package io.signalbox.runtime.run.entity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.engine.run.interpreter.RunSimulator;
+import io.signalbox.engine.run.state.RunState;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunCommand.GoOn.Executing;
-import io.signalbox.runtime.run.interpreter.RunSimulator;
-import io.signalbox.runtime.run.state.RunState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

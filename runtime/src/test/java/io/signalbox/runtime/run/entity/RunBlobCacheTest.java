@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.engine.run.interpreter.RunSimulator;
+import io.signalbox.engine.run.snapshot.RunSnapshot;
+import io.signalbox.engine.run.state.RunState;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.blob.BlobStore;
@@ -12,8 +15,6 @@ import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.runtime.run.interpreter.RunSimulator;
-import io.signalbox.runtime.run.state.RunState;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -97,7 +98,7 @@ class RunBlobCacheTest {
         RunSimulator.of("- note: {set: {all: '${ . }'}}\n- hold: {wait: {hours: 1}}");
     play.start(LARGE.toString());
     RunEntity.PersistedRun resting = rest(play.turns);
-    byte[] snapshot = new RunSnapshotSerializer().toBinary(RunSnapshot.of(resting));
+    byte[] snapshot = new RunSnapshotSerializer().toBinary(resting.toSnapshot());
     assertThat(snapshot.length).isLessThan(4000);
     assertThat(kept).hasSize(1);
   }
@@ -108,11 +109,11 @@ class RunBlobCacheTest {
     play.start(LARGE.toString());
     RunEntity.PersistedRun resting = rest(play.turns);
     RunSnapshotSerializer serializer = new RunSnapshotSerializer();
-    RunSnapshot snapshot = RunSnapshot.of(resting);
+    RunSnapshot snapshot = resting.toSnapshot();
     RunSnapshot back =
         (RunSnapshot)
             serializer.fromBinary(serializer.toBinary(snapshot), serializer.manifest(snapshot));
-    assertThat(back.toPersistedRun()).isEqualTo(resting);
+    assertThat(RunEntity.PersistedRun.of(back)).isEqualTo(resting);
   }
 
   @Test

@@ -2,10 +2,10 @@ package io.signalbox.runtime.run.entity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunReply;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;

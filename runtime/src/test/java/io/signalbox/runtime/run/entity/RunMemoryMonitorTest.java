@@ -2,10 +2,10 @@ package io.signalbox.runtime.run.entity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.engine.run.interpreter.RunSimulator;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.JsonMemoryEstimator;
-import io.signalbox.runtime.run.interpreter.RunSimulator;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.engine.run.interpreter;
+
+import org.jspecify.annotations.NullMarked;

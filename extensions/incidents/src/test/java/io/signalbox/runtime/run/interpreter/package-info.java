@@ -1,4 +1,0 @@
-@NullMarked
-package io.signalbox.runtime.run.interpreter;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,255 @@
+package io.signalbox.engine.crew;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Compiles a crew's tasks to workflow steps, either in sequence or in stages of tasks that do not
+ * depend on each other.
+ */
+final class CrewTaskCompiler {
+  private static final Pattern NAME =
+      Pattern.compile(
+          "(?!(begin|result|continue|exit|end|(stage|back)\\d+)$)[A-Za-z][A-Za-z0-9_-]{0,63}");
+  private final CrewRoster roster;
+  private final CrewTemplate template;
+  private final String process;
+  private final Optional<String> manager;
+  private final String terminationExpression;
+  private final Map<String, CompiledTask> tasks = new LinkedHashMap<>();
+  private final ObjectNode dependents = Json.object();
+
+  private record CompiledTask(
+      String name, int stageOf, JsonNode step, Optional<LoopBack> parseLoopBack) {
+    /** Returns the arguments of the member's turn, which is nested if its result is checked. */
+    JsonNode turn() {
+      return step.at(step.has("do") ? "/do/0/work/with" : "/with");
+    }
+  }
+
+  private record LoopBack(int stageOf, String when) {}
+
+  CrewTaskCompiler(
+      CrewRoster roster,
+      CrewTemplate template,
+      String process,
+      Optional<String> manager,
+      String terminationExpression) {
+    this.roster = roster;
+    this.template = template;
+    this.process = process;
+    this.manager = manager;
+    this.terminationExpression = terminationExpression;
+  }
+
+  void add(JsonFieldReader task) {
+    task.requiredText("name");
+    String name =
+        task.matching(
+                "name",
+                NAME,
+                "must consist of letters, digits, _ and -, and must not be begin, result, continue,"
+                    + " exit or end")
+            .orElse("");
+    if (tasks.containsKey(name)) {
+      task.addError("name", "must be unique");
+    }
+    boolean staged = isStaged();
+    List<String> context = earlierTasks(task, "context");
+    List<String> after = earlierTasks(task, "after");
+    List<String> prerequisites =
+        Stream.concat(context.stream(), after.stream()).distinct().toList();
+    int stage =
+        staged
+            ? prerequisites.stream().mapToInt(it -> stageOf(it) + 1).max().orElse(0)
+            : tasks.size();
+    prerequisites.forEach(it -> dependents.withArrayProperty(it).add(name));
+    CrewTemplate taskTemplate =
+        template
+            .copy()
+            .put("task", name)
+            .expression(
+                "keep",
+                staged
+                    ? ".outputs[" + Json.tree(name) + "] = $it.position"
+                    : ".work = [$it | {position}]");
+    if (staged || task.any("context").isPresent()) {
+      taskTemplate.expression(
+          "hears",
+          "[$context.tasks["
+              + Json.tree(Stream.concat(prerequisites.stream(), Stream.of(name)).toList())
+              + "[]].position // empty] + ($context.sentBack // [])");
+    }
+    List<String> conditions =
+        new ArrayList<>(List.of("(" + template.budget.charged(terminationExpression) + " | not)"));
+    if (!after.isEmpty()) {
+      conditions.add("any($context.tasks[" + Json.tree(after) + "[]]; . != null)");
+    }
+    task.text("if")
+        .ifPresent(it -> conditions.add("($context | " + CrewTemplate.unwrapExpression(it) + ")"));
+    ObjectNode step =
+        Json.object()
+            .put("if", "${ " + String.join(" and ", conditions) + " }")
+            .setAll((ObjectNode) compileBody(task, taskTemplate));
+    tasks.put(
+        name,
+        new CompiledTask(
+            name,
+            stage,
+            step,
+            task.object("back").map(_ -> parseLoopBack(task.nestedObject("back"), stage))));
+  }
+
+  private boolean isStaged() {
+    return process.equals("parallel") || process.equals("graph");
+  }
+
+  /** The result of stages consists of the tasks whose output no later task has taken up. */
+  void bindResults() {
+    if (isStaged()) {
+      template.expression(
+          "results",
+          ("%s as $dependents | ($context.outputs // {}) as $at | [%s[] | {task: ., position: $at[.]}"
+                  + " | select(.position as $it | $it and all($dependents[.task][]?; $at[.] < $it))]")
+              .formatted(dependents, Json.tree(tasks.keySet())));
+    }
+  }
+
+  private JsonNode compileBody(JsonFieldReader task, CrewTemplate taskTemplate) {
+    String description =
+        task.requiredText("description")
+            + task.text("expected").map(it -> " Expected: " + it).orElse("");
+    Optional<String> member = task.text("member");
+    boolean delegatedByManager = member.isEmpty() && manager.isPresent();
+    if (!delegatedByManager && member.filter(roster.names()::contains).isEmpty()) {
+      task.addError("member", "must be one of the members: " + String.join(", ", roster.names()));
+    }
+    taskTemplate
+        .literal("member", member.or(() -> manager).orElse(""))
+        .literal("description", description)
+        .literal(
+            "message",
+            delegatedByManager ? "Give the result of this task now: " + description : description)
+        .put("first", delegatedByManager ? "announce" : "work");
+    task.object("output")
+        .ifPresent(
+            it -> {
+              taskTemplate.literal("output", it);
+              if (member
+                  .filter(memberName -> !roster.names("agent").contains(memberName))
+                  .isPresent()) {
+                task.addError("output", "is allowed only for tasks assigned to agents");
+              }
+            });
+    if (delegatedByManager) {
+      taskTemplate.put("lead", taskTemplate.render(process));
+    }
+    Optional<JsonFieldReader> accept = task.object("accept").map(_ -> task.nestedObject("accept"));
+    accept.ifPresent(
+        it ->
+            taskTemplate
+                .put("attempts", it.integer("attempts", 3, 1, 20))
+                .put("check", roster.acceptanceCheck(it, template, description)));
+    return delegatedByManager || accept.isPresent()
+        ? taskTemplate.put("work", taskTemplate.render("work")).render("task")
+        : taskTemplate.render("work");
+  }
+
+  private List<String> earlierTasks(JsonFieldReader task, String field) {
+    List<String> names = task.texts(field);
+    if (!tasks.keySet().containsAll(names)) {
+      task.addError(field, "must name tasks that are listed before this one");
+    }
+    return names;
+  }
+
+  private int stageOf(String task) {
+    return Optional.ofNullable(tasks.get(task)).map(CompiledTask::stageOf).orElse(0);
+  }
+
+  private LoopBack parseLoopBack(JsonFieldReader back, int from) {
+    String to = back.requiredText("to");
+    if (!tasks.containsKey(to) || stageOf(to) >= from) {
+      back.addError("to", "must name a task that completes before this one");
+    }
+    return new LoopBack(stageOf(to), CrewTemplate.unwrapExpression(back.requiredText("when")));
+  }
+
+  /** Gives each of a member's tasks in one stage its own session, so that they run together. */
+  private void separateSessions(List<CompiledTask> stage) {
+    List<String> names = List.copyOf(tasks.keySet());
+    List<JsonNode> members = stage.stream().map(it -> it.turn().path("member")).toList();
+    for (CompiledTask task : stage) {
+      if (Collections.frequency(members, task.turn().path("member")) > 1
+          && task.turn() instanceof ObjectNode turn
+          && template.putPart("session")) {
+        turn.put("session", "${ $workflow.id + \"-0%s\" }".formatted(names.indexOf(task.name())));
+      }
+    }
+  }
+
+  JsonNode steps() {
+    ArrayNode steps = Json.MAPPER.createArrayNode();
+    Map<Integer, String> names = new HashMap<>();
+    tasks.values().stream()
+        .collect(Collectors.groupingBy(CompiledTask::stageOf, TreeMap::new, Collectors.toList()))
+        .forEach(
+            (stage, stageTasks) -> {
+              separateSessions(stageTasks);
+              names.put(
+                  stage,
+                  stageTasks.size() == 1 ? stageTasks.getFirst().name() : "stage" + (stage + 1));
+              ArrayNode target =
+                  stageTasks.size() == 1
+                      ? steps
+                      : steps
+                          .addObject()
+                          .putObject(names.get(stage))
+                          .putObject("fork")
+                          .putArray("branches");
+              stageTasks.forEach(it -> target.addObject().set(it.name(), it.step()));
+              stageTasks.forEach(
+                  it ->
+                      it.parseLoopBack()
+                          .ifPresent(
+                              back -> {
+                                // Loop back only for a result that has not been sent back yet, so
+                                // that every round includes a turn.
+                                String position =
+                                    "$context.tasks[" + Json.tree(it.name()) + "].position";
+                                ObjectNode step =
+                                    steps
+                                        .addObject()
+                                        .putObject("back" + steps.size())
+                                        .put(
+                                            "if",
+                                            "${ (%s | not) and %s > $context.sentBack[0] and ($context | %s) }"
+                                                .formatted(
+                                                    template.budget.charged(terminationExpression),
+                                                    position,
+                                                    back.when()));
+                                step.putObject("set").put("sentBack", "${ [" + position + "] }");
+                                // An invalid target has been reported, so its crew is never
+                                // deployed.
+                                step.put("then", names.getOrDefault(back.stageOf(), "end"))
+                                    .putObject("export")
+                                    .put("as", "${ $context + . }");
+                              }));
+            });
+    return steps;
+  }
+}

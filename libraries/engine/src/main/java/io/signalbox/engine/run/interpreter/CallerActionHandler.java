@@ -1,0 +1,128 @@
+package io.signalbox.engine.run.interpreter;
+
+import io.signalbox.engine.run.interpreter.agent.GuardrailSelector;
+import io.signalbox.engine.run.interpreter.call.CallGate;
+import io.signalbox.engine.run.interpreter.decision.DecisionContext;
+import io.signalbox.engine.run.interpreter.decision.JobAnswer;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.interpreter.tool.JobHandler;
+import io.signalbox.engine.run.state.CallEventApplier;
+import io.signalbox.engine.run.state.JobActions;
+import io.signalbox.engine.run.state.TaskExecution;
+import io.signalbox.engine.run.state.TaskState;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.job.ActionLease;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Handles the requests about functions that a job's caller executes itself. A permitted call waits
+ * until a request collects it. It then passes the gate and an executor's checks, and is leased to
+ * that request alone. From there on it is an ordinary call in flight.
+ */
+record CallerActionHandler(
+    DecisionContext context, JobHandler jobs, CallGate gate, CallOutcomeHandler outcomes) {
+  /** A function that hangs keeps renewing its lease, so a person is asked after this time. */
+  private static final Duration MAX_DURATION = Duration.ofHours(24);
+
+  /** Handles any request to a job. A pause does not stop a function, so it stops no report. */
+  Optional<Refusal> onRequest(RunInput.JobRequested input) {
+    if (input.request() instanceof JobRequest.Report report) {
+      return onReport(input, report);
+    }
+    Optional<Refusal> refusal = jobs.onRequest(input);
+    return refusal.isEmpty() && input.request() instanceof JobRequest.Tool tool
+        ? collect(input, tool, context.state().get(context.jobAnswer().orElseThrow().call()))
+        : refusal;
+  }
+
+  private Optional<Refusal> collect(
+      RunInput.JobRequested input, JobRequest.Tool tool, TaskExecution execution) {
+    String holder =
+        ActionLease.holderOf(
+            input.process(), tool.client().map(JobRequest.ToolClient::requestId).orElse(""));
+    if (!JobActions.awaitsCaller(execution)) {
+      renew(execution, holder);
+    } else if (tool.action().isEmpty()) {
+      return Optional.of(
+          new Refusal.Conflict(
+              "This job has requested " + tool.tool() + " as an action. Call it as one again."));
+    } else {
+      gate.resend(
+          execution,
+          CallEventApplier.asCalling((TaskState.Held) execution.work()),
+          "the agent has collected it");
+      TaskExecution sent = context.state().get(execution.id());
+      if (sent.work() instanceof TaskState.Calling it && it.stage() == TaskState.Stage.SENT) {
+        gate.recorder().lease(sent, holder, Optional.empty());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private void renew(TaskExecution execution, String holder) {
+    JobActions.activeLease(execution)
+        .filter(
+            it ->
+                it.holder().equals(holder) && context.now().isBefore(it.since().plus(MAX_DURATION)))
+        .ifPresent(_ -> gate.recorder().lease(execution, holder, Optional.empty()));
+  }
+
+  private Optional<Refusal> onReport(RunInput.JobRequested input, JobRequest.Report report) {
+    String holder = ActionLease.holderOf(input.process(), report.requestId());
+    TaskExecution execution = context.state().live().get(report.call());
+    if (execution == null
+        || !context.requester().equals(input.by())
+        || (input.needsReplay() && !context.isReplay())
+        || JobActions.lease(execution)
+            .filter(it -> it.holder().equals(holder) && it.attempt() == report.attempt())
+            .flatMap(ActionLease::arguments)
+            .isEmpty()) {
+      return Optional.of(
+          new Refusal.Conflict(
+                  "This request does not hold the call's lease. Request the call again to get its outcome.")
+              .withCode(ErrorCode.WAIT_ENDED));
+    }
+    Optional<Perform> check =
+        report
+            .outcome()
+            .flatMap(it -> settle(execution, report.attempt(), Json.fromTree(it, Outcome.class)));
+    renew(context.state().get(execution.id()), holder);
+    context.answer(new JobAnswer(execution.id(), check.isEmpty(), Optional.empty(), check));
+    return Optional.empty();
+  }
+
+  /**
+   * Applies the outcome, or returns the request with which an executor's guardrails check it. The
+   * caller repeats its report until then, so the journal never has an unchecked result.
+   */
+  private Optional<Perform> settle(TaskExecution execution, int attempt, Outcome outcome) {
+    String key = context.keyOf(execution);
+    String name = execution.asked().orElseThrow().tool();
+    var guards =
+        GuardrailSelector.forCall(context.rules(), context.state(), execution.id(), name, false);
+    if (guards.isEmpty()) {
+      outcomes.onOutcome(
+          new RunInput.Performed(key, attempt, outcome, Optional.empty(), Optional.empty()));
+    } else if (execution.work() instanceof TaskState.Calling call
+        && (call.stage() == TaskState.Stage.SENT || outcome instanceof Outcome.Succeeded)) {
+      return Optional.of(
+          new Perform(
+                  context.run(),
+                  key,
+                  attempt,
+                  Perform.Mode.PROBE,
+                  call.kind(),
+                  Json.tree(outcome),
+                  call.tool(),
+                  call.leaseUntil())
+              .withGuards(guards));
+    }
+    return Optional.empty();
+  }
+}

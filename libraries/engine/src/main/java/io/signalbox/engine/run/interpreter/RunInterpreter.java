@@ -1,0 +1,171 @@
+package io.signalbox.engine.run.interpreter;
+
+import io.signalbox.engine.policy.delegation.AdoptionRules;
+import io.signalbox.engine.policy.tenant.TenantRules;
+import io.signalbox.engine.run.action.ActionLedger;
+import io.signalbox.engine.run.interpreter.call.AbandonedCallHandler;
+import io.signalbox.engine.run.interpreter.decision.DecisionContext;
+import io.signalbox.engine.run.interpreter.decision.FreezeRules;
+import io.signalbox.engine.run.interpreter.decision.JobAnswer;
+import io.signalbox.engine.run.interpreter.decision.ReplayRules;
+import io.signalbox.engine.run.interpreter.decision.RunBounds;
+import io.signalbox.engine.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.state.RunPhase;
+import io.signalbox.engine.run.state.RunStartInfo;
+import io.signalbox.engine.run.state.RunState;
+import io.signalbox.jq.Expressions;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.run.RunEvent;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Decides how a run reacts to an input. It is a pure function of definition, rules, state, input
+ * and time. It reads no clock or network, and never throws because of a definition or a caller.
+ *
+ * @param secretExists tests whether a secret of this name currently exists
+ */
+public record RunInterpreter(RunBounds bounds, Predicate<String> secretExists) {
+
+  /** The events to journal, their heap size, the state after them, and possibly a refusal. */
+  public record Decision(
+      List<RunEvent> events,
+      long bytes,
+      RunState state,
+      Optional<Refusal> refusal,
+      boolean unfinished,
+      Optional<JobAnswer> jobAnswer) {
+    public Decision {
+      events = List.copyOf(events);
+    }
+
+    static Decision refused(RunState unchanged, Refusal refusal) {
+      return new Decision(List.of(), 0, unchanged, Optional.of(refusal), false, Optional.empty());
+    }
+  }
+
+  public Decision decide(
+      RunId run,
+      WorkflowDefinition definition,
+      TenantRules rules,
+      RunState state,
+      RunInput input,
+      Instant now) {
+    return decide(run, definition, rules, state, input, now, () -> false);
+  }
+
+  /**
+   * Decides as if no action had been made before.
+   *
+   * @param shouldYield whether the remaining work should continue in the next batch
+   */
+  public Decision decide(
+      RunId run,
+      WorkflowDefinition definition,
+      TenantRules rules,
+      RunState state,
+      RunInput input,
+      Instant now,
+      BooleanSupplier shouldYield) {
+    var actions = new ActionLedger(run.id(), ActionLedger.Facts.NONE);
+    return decide(run, definition, rules, state, input, now, shouldYield, actions);
+  }
+
+  /**
+   * Decides with the earlier actions that the ledger knows, and adds the decision's claims to it. A
+   * decision that has used the ledger holds only once those claims are stored.
+   */
+  public Decision decide(
+      RunId run,
+      WorkflowDefinition definition,
+      TenantRules rules,
+      RunState state,
+      RunInput input,
+      Instant now,
+      BooleanSupplier shouldYield,
+      ActionLedger actions) {
+    TenantRules own =
+        ReplayRules.of(
+            rules,
+            input instanceof RunInput.Start start && state.begun().isEmpty()
+                ? start.command().replay()
+                : state.replay());
+    WorkflowDefinition limited =
+        state.begun().filter(RunStartInfo::predatesSafeDefaults).isPresent()
+            ? definition
+            : AdoptionRules.limit(definition, rules.accessRules().roles());
+    BiFunction<TenantRules, BooleanSupplier, DecisionContext> contexts =
+        (it, yields) ->
+            new DecisionContext(
+                run, limited, it, bounds, secretExists, state, now, yields, actions);
+    return Expressions.withNow(
+        now,
+        () -> {
+          try {
+            return dispatch(contexts.apply(own, shouldYield), input);
+          } catch (StackOverflowError _) {
+            // Deciding is pure, so the unfinished decision has left nothing behind.
+            return onStackOverflow(contexts.apply(rules, () -> true), input);
+          }
+        });
+  }
+
+  /** Refuses a caller's input. Any other input would be sent again, so it faults the run. */
+  private static Decision onStackOverflow(DecisionContext context, RunInput input) {
+    String reason = "A value is nested too deeply to be processed. Use fewer levels.";
+    boolean fromCaller =
+        input instanceof RunInput.Control
+            || input instanceof RunInput.Decided
+            || input instanceof RunInput.Handled
+            || input instanceof RunInput.Resolved
+            || input instanceof RunInput.Answered
+            || input instanceof RunInput.JobRequested;
+    if (fromCaller || !(context.state().phase() instanceof RunPhase.Running)) {
+      return Decision.refused(context.state(), RefusalException.invalid(reason).refusal());
+    }
+    RunInputRouter router = RunInputRouter.create(context);
+    router.faults().onLimitExceeded(reason);
+    return advance(context, router.scheduler());
+  }
+
+  private static Decision dispatch(DecisionContext context, RunInput input) {
+    RunState before = context.state();
+    FreezeRules.applyFreezes(context);
+    RunInputRouter router = RunInputRouter.create(context);
+    Optional<Refusal> refusal = router.route(input);
+    if (refusal.isPresent()) {
+      return Decision.refused(before, refusal.get());
+    }
+    // A fork, a retry and a resumption make the run go on, which a freeze must hold too.
+    FreezeRules.applyFreezes(context);
+    boolean wasPaused =
+        before.phase() instanceof RunPhase.Suspended || before.phase() instanceof RunPhase.Frozen;
+    if (input instanceof RunInput.Forked
+        || (wasPaused && context.state().phase() instanceof RunPhase.Running)) {
+      router.heldCalls().recorder().discardFacts(Set.of());
+    }
+    return advance(context, router.scheduler());
+  }
+
+  private static Decision advance(DecisionContext context, TaskScheduler scheduler) {
+    boolean finished = scheduler.advanceAll();
+    new AbandonedCallHandler(context).onDue();
+    List<RunEvent> events = context.events();
+    context.actions().add(events, context.now());
+    return new Decision(
+        events,
+        context.bytes(),
+        context.journalledState(),
+        Optional.empty(),
+        !finished,
+        context.jobAnswer());
+  }
+}

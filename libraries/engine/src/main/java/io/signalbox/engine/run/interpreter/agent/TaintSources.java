@@ -1,0 +1,347 @@
+package io.signalbox.engine.run.interpreter.agent;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.analysis.taint.AnalysisCache;
+import io.signalbox.analysis.taint.ContentTrust;
+import io.signalbox.analysis.taint.ObservedContent;
+import io.signalbox.analysis.taint.ObservedContent.Trust;
+import io.signalbox.analysis.taint.QuotedTextSplit;
+import io.signalbox.analysis.taint.TaintContext;
+import io.signalbox.analysis.taint.TrustedTextSplit;
+import io.signalbox.engine.policy.tenant.TenantRules;
+import io.signalbox.engine.run.interpreter.decision.DecisionContext;
+import io.signalbox.engine.run.state.AgentCall;
+import io.signalbox.engine.run.state.AttemptHistory;
+import io.signalbox.engine.run.state.CallRecord;
+import io.signalbox.engine.run.state.PlanningCalls;
+import io.signalbox.engine.run.state.RunStartInfo;
+import io.signalbox.engine.run.state.RunState;
+import io.signalbox.engine.run.state.RunWaits;
+import io.signalbox.engine.run.state.TaskExecution;
+import io.signalbox.engine.run.state.TaskState;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.OwnedNames;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.CrewAgent;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.ShownContent;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolTaint;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Collects the inputs of a called agent for taint tracking: its task, its instructions and the
+ * content that it has read.
+ */
+public final class TaintSources {
+  private TaintSources() {}
+
+  /**
+   * Returns the arguments of an agent call, adding the trusted part if it is not the whole message.
+   */
+  public static JsonNode withTrustedPart(
+      DecisionContext context, TaskExecution caller, JsonNode with) {
+    if (!with.isObject()) {
+      return with;
+    }
+    // A caller must not declare its own text as trusted.
+    ObjectNode arguments = with.deepCopy();
+    arguments.remove(AgentCall.VOUCHED);
+    TrustedTextSplit message = message(context, caller, arguments);
+    return message.untrusted().isBlank()
+        ? arguments
+        : arguments.put(AgentCall.VOUCHED, message.trusted());
+  }
+
+  public static TaintContext taintContext(
+      DecisionContext context,
+      TaskExecution caller,
+      TaskState.Calling call,
+      List<ShownContent> recalled) {
+    var message = message(context, caller, call.arguments());
+    String owner = OwnedNames.key(context.state().startInfo().owner());
+    return taintContext(context.rules(), context.state(), caller, call, recalled, message)
+        .withCache(AnalysisCache.scopedTo(context.run().tenant(), owner));
+  }
+
+  private static TaintContext taintContext(
+      TenantRules rules,
+      RunState state,
+      TaskExecution caller,
+      TaskState.Calling call,
+      List<ShownContent> recalled,
+      TrustedTextSplit message) {
+    AgentDefinition agent = rules.agents().get(call.target());
+    List<String> instructions =
+        agent == null ? List.of() : List.of(agent.role(), agent.goal(), agent.instructions());
+    List<ObservedContent> read = new ArrayList<>();
+    List<String> tasks = new ArrayList<>();
+    // A proxy passes its message on, so the remote agent's earlier answers cannot steer its call.
+    boolean isProxy =
+        agent != null
+            && agent.model().startsWith("a2a/")
+            && agent.abilities().fallbacks().isEmpty();
+    for (ShownContent it : recalled) {
+      boolean isAnswer =
+          it.kind() == ShownContent.Kind.REPLY
+              || it.call()
+                  .filter(made -> agent != null && agent.model().equals("a2a/" + made.tool()))
+                  .isPresent();
+      if (it.kind() == ShownContent.Kind.TASK) {
+        tasks.add(it.value().asText());
+      } else if (it.kind() != ShownContent.Kind.ANSWER
+          && (!isProxy || !isAnswer || it.sensitive())
+          && (!it.value().isTextual() || !it.value().asText().isBlank())) {
+        earlierContent(rules, it).forEach(read::add);
+      }
+    }
+    tasks.add(message.trusted());
+    if (!message.untrusted().isBlank()) {
+      String sender =
+          caller.asked().map(it -> "agent " + it.session().agent()).orElse("the workflow");
+      read.add(content("message from " + sender, Json.tree(message.untrusted()), false));
+    }
+    JsonNode replies = state.startInfo().chatTexts(CrewAgent.SENSITIVE_TEXTS);
+    replies.forEach(it -> read.add(content("an earlier reply of the crew", it, true)));
+    var data = AgentCall.of(call).content().data().filter(it -> !it.isEmpty());
+    data.ifPresent(it -> read.add(content("data given with the message", it, false)));
+    int number = 0;
+    for (CallRecord earlier : retainedCalls(state, caller)) {
+      number++;
+      if (!earlier.outcome().wasRefusedByGateway()) {
+        boolean own = earlier.asked().session().agent().equals(call.target());
+        results(rules, earlier.asked(), earlier.outcome(), number)
+            .filter(it -> (own && !isProxy) || it.sensitive())
+            .forEach(read::add);
+      }
+    }
+    for (TaskExecution child : agentCalls(state, caller)) {
+      number++;
+      if (child.asked().isPresent()
+          && child.work() instanceof TaskState.Returned done
+          && !done.outcome().wasRefusedByGateway()) {
+        boolean own = child.parent() == caller.id() && !RunWaits.isOneWay(child);
+        // Data that another agent of the task has read may appear in any message.
+        results(rules, child.asked().get(), done.outcome(), number)
+            .filter(it -> (own && !isProxy) || it.sensitive())
+            .forEach(read::add);
+      }
+    }
+    if (recalled.contains(ShownContent.TRUSTED_REQUEST)) {
+      read.replaceAll(it -> it.isUntrusted() && !isDeclarable(rules, it) ? it.asDerived() : it);
+    } else if (read.stream().noneMatch(ObservedContent::isUntrusted)) {
+      // The session knows of untrusted content that is not listed here, so the replies stand for
+      // it.
+      read.replaceAll(
+          it ->
+              it.trust() == Trust.DERIVED ? content(it.source(), it.value(), it.sensitive()) : it);
+    }
+    return new TaintContext(
+        tasks, instructions, read, agent == null ? List.of() : rules.toolsOf(agent));
+  }
+
+  /**
+   * Only the session knows the origin of summaries and of other agents' words. A tool's result is
+   * judged here, so that a declaration which is withdrawn stops counting at once.
+   */
+  private static boolean isDeclarable(TenantRules rules, ObservedContent content) {
+    return content
+        .tool()
+        .filter(it -> rules.tool(it).filter(InternalTools::isInternal).isEmpty())
+        .isPresent();
+  }
+
+  /** An earlier result has the trust of its tool, and stays sensitive if its tool has changed. */
+  private static Stream<ObservedContent> earlierContent(TenantRules rules, ShownContent shown) {
+    if (shown.call().isEmpty()) {
+      String source =
+          shown.kind() == ShownContent.Kind.REPLY
+              ? ObservedContent.OWN_WORDS
+              : "an earlier message of the conversation";
+      ObservedContent said = content(source, shown.value(), shown.sensitive());
+      return Stream.of(shown.trusted() ? said.asDerived() : said);
+    }
+    Outcome outcome = new Outcome.Succeeded(shown.value(), Usage.NONE);
+    return results(rules, shown.call().get(), outcome, "an earlier turn")
+        .map(
+            it ->
+                new ObservedContent(
+                    it.source(),
+                    it.trust(),
+                    it.trustedFields(),
+                    it.sensitive() || shown.sensitive(),
+                    it.value(),
+                    it.call()));
+  }
+
+  /** Returns the context of a past call. Earlier messages of its session are not in the run. */
+  static TaintContext pastContext(
+      TenantRules rules, RunState state, TaskExecution caller, TaskState.Calling call) {
+    AgentCall with = AgentCall.of(call);
+    String untrusted = with.vouched().isPresent() ? with.content().message().asText() : "";
+    return taintContext(
+        rules, state, caller, call, List.of(), new TrustedTextSplit(with.trustedText(), untrusted));
+  }
+
+  /** Returns the results of the tools that any agent of the task has called. */
+  static Stream<ObservedContent> resultsInTask(
+      TenantRules rules, RunState state, TaskExecution caller) {
+    List<ObservedContent> read = new ArrayList<>();
+    int number = retainedCalls(state, caller).size();
+    for (TaskExecution child : agentCalls(state, caller)) {
+      number++;
+      if (child.work() instanceof TaskState.Returned(Outcome.Succeeded ok)
+          && !RunWaits.isOneWay(child)) {
+        results(rules, child.asked().orElseThrow(), ok, number).forEach(read::add);
+      }
+    }
+    return read.stream();
+  }
+
+  private static List<CallRecord> retainedCalls(RunState state, TaskExecution caller) {
+    return AttemptHistory.ofAgents(state, caller).stream()
+        .filter(it -> !PlanningCalls.isPlanning(it.asked()))
+        .toList();
+  }
+
+  private static List<TaskExecution> agentCalls(RunState state, TaskExecution caller) {
+    return AgentMessageTree.callsInTask(state, caller).stream()
+        .filter(it -> !PlanningCalls.isPlanning(it))
+        .toList();
+  }
+
+  /** Returns the part of the message that the workflow's author or the run's starter wrote. */
+  private static TrustedTextSplit message(
+      DecisionContext context, TaskExecution caller, JsonNode arguments) {
+    AgentCall with = AgentCall.read(arguments);
+    String message = with.content().message().asText();
+    return with.vouched()
+        .map(it -> new TrustedTextSplit(it, message))
+        .orElseGet(() -> splitByTrust(context, caller, message));
+  }
+
+  /**
+   * Returns whether all of the text has a trusted author. An agent must quote trusted text in one
+   * piece and must have read nothing untrusted, because fragments can be combined to say anything.
+   */
+  public static boolean isFullyTrusted(
+      DecisionContext context, TaskExecution execution, String text) {
+    if (execution.asked().isEmpty()) {
+      return splitByTrust(context, execution, text).untrusted().isBlank();
+    }
+    return context.state().get(execution.parent()).work() instanceof TaskState.Calling call
+        && QuotedTextSplit.split(AgentCall.of(call).trustedText()).ownText().contains(text)
+        && taintContext(context, context.state().get(execution.parent()), call, List.of())
+            .contents()
+            .stream()
+            .allMatch(it -> it.trust() == Trust.TRUSTED);
+  }
+
+  /**
+   * Splits a task's text into the part that the workflow's author or the run's starter wrote, and
+   * the rest.
+   */
+  public static TrustedTextSplit splitByTrust(
+      DecisionContext context, TaskExecution caller, String message) {
+    List<String> trustedTexts = new ArrayList<>();
+    Optional.ofNullable(context.definition().steps().get(caller.task()))
+        .ifPresent(step -> collectTexts(step.source(), trustedTexts));
+    // The arguments that the author passes to enclosing functions are trusted too.
+    for (TaskExecution ancestor : context.state().lineage(caller).skip(1).toList()) {
+      Optional.ofNullable(context.definition().steps().get(ancestor.task()))
+          .filter(step -> step.task() instanceof WorkflowTask.Do)
+          .ifPresent(step -> collectTexts(step.source().path("with"), trustedTexts));
+    }
+    if (context.state().begun().filter(RunStartInfo::startedByPerson).isPresent()) {
+      RunStartInfo startInfo = context.state().startInfo();
+      collectTexts(startInfo.input(), trustedTexts);
+      // In a built-in workflow, only the person who started the run answers a question.
+      if (startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+          && caller.asked().isEmpty()) {
+        collectTexts(caller.input().path("reason"), trustedTexts);
+      }
+    }
+    context
+        .state()
+        .begun()
+        .ifPresent(it -> collectTexts(it.chatTexts(CrewAgent.TRUSTED_TEXTS), trustedTexts));
+    return TrustedTextSplit.split(message, trustedTexts);
+  }
+
+  private static void collectTexts(JsonNode node, List<String> into) {
+    if (node.isTextual()) {
+      into.add(node.textValue());
+    } else if (node.has("data") && Attachment.of(node).isPresent()) {
+      // Base64 has no phrases. Splitting a photo into words takes seconds and uses up their limit.
+      collectTexts(node.path("name"), into);
+    } else {
+      node.forEach(it -> collectTexts(it, into));
+    }
+  }
+
+  private static JsonNode errorContent(Outcome outcome, String detail) {
+    return Json.tree(outcome.errorResponse().<Object>map(it -> List.of(detail, it)).orElse(detail));
+  }
+
+  private static Stream<ObservedContent> results(
+      TenantRules rules, TaskExecution.ToolCallOrigin asked, Outcome outcome, int number) {
+    return results(
+        rules, new ShownContent.Call(asked.tool(), asked.arguments()), outcome, "call " + number);
+  }
+
+  /** Returns the content of a tool result. Each memory item carries its own trust label. */
+  private static Stream<ObservedContent> results(
+      TenantRules rules, ShownContent.Call asked, Outcome outcome, String when) {
+    if (!asked.tool().equals(InternalTools.SEARCH)
+        || rules.tools().containsKey(InternalTools.SEARCH)
+        || !(outcome instanceof Outcome.Succeeded ok)
+        || !ok.result().has("items")) {
+      return Stream.of(result(rules, asked, outcome, when));
+    }
+    return ok.result().path("items").valueStream().map(hit -> memoryHit(hit, asked.arguments()));
+  }
+
+  private static ObservedContent memoryHit(JsonNode hit, JsonNode arguments) {
+    String source = "memory %s of %s".formatted(hit.path("id"), hit.path("scope").asText());
+    List<String> texts = hit.findValuesAsText("text");
+    Trust trust = ContentTrust.isTrustedMemory(hit) ? Trust.TRUSTED : Trust.UNTRUSTED;
+    return new ObservedContent(source, trust, List.of(), false, Json.tree(texts), arguments);
+  }
+
+  private static ObservedContent result(
+      TenantRules rules, ShownContent.Call asked, Outcome outcome, String when) {
+    ToolTaint declared =
+        Optional.ofNullable(rules.tools().get(asked.tool()))
+            .map(ToolDefinition::trust)
+            .orElse(ToolTaint.NONE);
+    JsonNode value =
+        switch (outcome) {
+          case Outcome.Succeeded ok -> ok.result();
+          case Outcome.Failed failure -> errorContent(failure, failure.detail());
+          case Outcome.Unknown unknown -> errorContent(unknown, unknown.detail());
+          case Outcome.Absent _ -> NullNode.getInstance();
+        };
+    return new ObservedContent(
+        "tool %s (%s)".formatted(asked.tool(), when),
+        declared.trusted() ? Trust.TRUSTED : Trust.UNTRUSTED,
+        declared.trustedFields(),
+        declared.sensitive(),
+        value,
+        asked.arguments());
+  }
+
+  private static ObservedContent content(String source, JsonNode value, boolean sensitive) {
+    return new ObservedContent(
+        source, Trust.UNTRUSTED, List.of(), sensitive, value, NullNode.getInstance());
+  }
+}

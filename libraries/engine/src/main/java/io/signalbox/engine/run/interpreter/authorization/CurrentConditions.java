@@ -1,0 +1,238 @@
+package io.signalbox.engine.run.interpreter.authorization;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Sets;
+import io.signalbox.engine.policy.ActionIdentityCheck;
+import io.signalbox.engine.policy.ChangedEffectCheck;
+import io.signalbox.engine.policy.PolicyCheckResult.RequireApproval;
+import io.signalbox.engine.policy.PolicyEngine;
+import io.signalbox.engine.policy.PolicyRequest;
+import io.signalbox.engine.run.interpreter.decision.DecisionContext;
+import io.signalbox.engine.run.state.CallApprovals;
+import io.signalbox.engine.run.state.RepairState;
+import io.signalbox.engine.run.state.TaskExecution;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.approval.ApprovalPolicy;
+import io.signalbox.protocol.guardrail.Guardrail;
+import io.signalbox.protocol.local.LocalToolCall;
+import io.signalbox.protocol.policy.Policy;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Derives the conditions of a call's approvals from the current rules. A request, each vote and the
+ * gate all use it, so they agree. All methods are pure.
+ *
+ * @param tool absent if the call has none, or if it was deleted
+ */
+public record CurrentConditions(
+    DecisionContext context, TaskExecution execution, Optional<ToolDefinition> tool) {
+  /**
+   * Returns the conditions of the first approval that is due, and of all that share its request.
+   */
+  public ApprovalConditions ofFirst(List<RequireApproval> due) {
+    return share(
+        due.stream().map(it -> of(it.rule(), approversOf(it.rule()).orElse(it.approvers()))));
+  }
+
+  private static ApprovalConditions share(Stream<ApprovalConditions> all) {
+    return all.sorted(Comparator.comparing(it -> it.rules().contains(DeclaredApproval.RULE)))
+        .reduce(ApprovalConditions::sharedWith)
+        .orElseThrow();
+  }
+
+  /** Returns the present conditions of a request, unless they depend on no rule. */
+  Optional<ApprovalConditions> of(ApprovalView approval) {
+    List<String> rules = approval.termsOrDefault().rules();
+    Optional<List<String>> followed = approversOfAny(CallApprovals.sourcesOf(execution, approval));
+    if (rules.isEmpty()) {
+      return followed.map(ApprovalConditions::ofReview);
+    }
+    // If all its rules are gone, the request passes to the rules that hold such a call now.
+    if (followed.isEmpty()
+        && !approval.concernsLocalCall()
+        && rules.stream()
+            .allMatch(
+                it ->
+                    it.matches("policy:.*|tool-approvers|decided-before")
+                        && approversOf(it).isEmpty())) {
+      List<RequireApproval> due = findDue(approval);
+      if (!due.isEmpty()) {
+        return Optional.of(ofFirst(due));
+      }
+    }
+    // A rule that names no approvers now stays with the others, so its question is not lost.
+    List<String> others =
+        rules.stream()
+            .filter(it -> !it.equals(DeclaredApproval.RULE))
+            .flatMap(it -> approversOf(it).stream())
+            .findFirst()
+            .orElse(approval.firstApprovers());
+    return Optional.of(
+        share(rules.stream().map(it -> of(it, approversOf(it).or(() -> followed).orElse(others)))));
+  }
+
+  /**
+   * A rule that needs the earlier actions cannot be evaluated here, so the gate applies it later. A
+   * denial does not keep the request with its former approvers, whose edit could lift it.
+   */
+  private List<RequireApproval> findDue(ApprovalView approval) {
+    PolicyRequest request =
+        request(approval.tool().orElseThrow(), approval.arguments().orElseThrow());
+    List<String> undecided =
+        PolicyEngine.findings(request).stream()
+            .filter(it -> it.error().isPresent())
+            .map(it -> it.ruleName())
+            .toList();
+    return PolicyEngine.findApprovals(request).stream()
+        .filter(it -> !undecided.contains(it.rule()))
+        .toList();
+  }
+
+  /** Returns everybody whom these rules and guardrails name now, if they name anybody. */
+  public Optional<List<String>> approversOfAny(List<String> rules) {
+    Stream<List<String>> named =
+        rules.stream()
+            .flatMap(
+                it ->
+                    (it.startsWith("guardrail:")
+                            ? Optional.ofNullable(
+                                    context
+                                        .rules()
+                                        .guardrails()
+                                        .get(it.substring("guardrail:".length())))
+                                .map(Guardrail::approvers)
+                            : approversOf(it))
+                        .stream());
+    return Optional.of(named.flatMap(List::stream).distinct().toList()).filter(it -> !it.isEmpty());
+  }
+
+  ApprovalConditions of(String rule, List<String> approvers) {
+    if (rule.equals(DeclaredApproval.RULE)) {
+      return ApprovalConditions.read(
+          rule, new DeclaredApproval(context, execution).evaluate().orElseThrow(), context);
+    }
+    ApprovalPolicy policy =
+        tool.flatMap(ToolDefinition::approval)
+            .or(() -> findRule(rule).flatMap(Policy.Rule::approval))
+            .orElse(ApprovalPolicy.PLAIN);
+    var owner =
+        context
+            .rules()
+            .agent(agent())
+            .flatMap(AgentDefinition::owner)
+            .filter(_ -> policy.excludeOwner());
+    return new ApprovalConditions(
+        List.of(rule), approvers(context, approvers), policy, owner.stream().toList());
+  }
+
+  /** Returns those of the approved rules that need no other votes. */
+  public Set<String> stillMet(Set<String> approved, CallApprovals given) {
+    return new TreeSet<>(Sets.filter(approved, it -> isMet(it, given)));
+  }
+
+  /** A standing grant relies on no votes. */
+  private boolean isMet(String rule, CallApprovals given) {
+    List<String> reliedOn = given.rules().getOrDefault(rule, List.of());
+    CallApprovals.Tally tally = given.tallies().getOrDefault(rule, CallApprovals.Tally.ONE);
+    if (tally.voters().stream().anyMatch(context.rules().accessRules().roles()::isOffboarded)) {
+      return false;
+    }
+    return reliedOn.isEmpty()
+        || approversOf(rule).stream()
+            .allMatch(
+                it -> {
+                  ApprovalConditions now = of(rule, it);
+                  return approvers(context, it).containsAll(reliedOn)
+                      && tally.count() >= now.policy().quorum()
+                      && tally.voters().stream().noneMatch(by -> Owner.isAmong(by, now.neverBy()));
+                });
+  }
+
+  /** Returns the approvers that a rule names now, if it exists and names any. */
+  public Optional<List<String>> approversOf(String rule) {
+    Optional<List<String>> named =
+        switch (rule) {
+          case DeclaredApproval.RULE ->
+              new DeclaredApproval(context, execution)
+                  .known()
+                  .map(it -> ApprovalConditions.read(rule, it, context).approvers());
+          case "tool-approvers", RepairState.REPEAT_RULE -> tool.map(ToolDefinition::approvers);
+          case "taint-steered", "rule-of-two" -> tool.map(this::taintApprovers);
+          case String _
+              when rule.equals(ChangedEffectCheck.RULE)
+                  || rule.startsWith(ActionIdentityCheck.RULE_PREFIX) ->
+              tool.map(it -> ChangedEffectCheck.approvers(context.rules(), it));
+
+          default -> findRule(rule).map(Policy.Rule::approvers);
+        };
+    return named.filter(it -> !it.isEmpty());
+  }
+
+  private List<String> taintApprovers(ToolDefinition called) {
+    var run = request(called.name(), Json.object()).run();
+    String namespace = run.workflow().namespace();
+    var taint = context.rules().taint();
+    return (agent().isEmpty()
+            ? taint.resolveExternal(called, called.kind().equals(LocalToolCall.KIND), namespace)
+            : taint.resolve(called, namespace, run.ancestors(), agent()))
+        .approvers();
+  }
+
+  private PolicyRequest request(String name, JsonNode arguments) {
+    return new ToolCallAuthorizer(context)
+        .policyRequest(agent(), name, arguments, Optional.empty(), Set.of())
+        .asTaskCall();
+  }
+
+  private String agent() {
+    return new ToolCallAuthorizer(context).agent(execution);
+  }
+
+  private Optional<Policy.Rule> findRule(String name) {
+    return context.rules().accessRules().policies().findRule(name);
+  }
+
+  /**
+   * While teams are separated, a request that names nobody asks the team's leads and the
+   * administrators.
+   */
+  static List<String> approvers(DecisionContext context, List<String> named) {
+    Teams teams = context.rules().accessRules().roles().teams();
+    if (!named.isEmpty() || !teams.separated()) {
+      return withOwnerLeads(context, named);
+    }
+    Stream<String> leads =
+        context.state().startInfo().owner().team().map(teams.defined()::get).stream()
+            .flatMap(it -> it.leads().stream().sorted());
+    return Stream.concat(leads, Stream.of("role:" + Role.ADMIN)).toList();
+  }
+
+  /** Names the paying team's leads in place of the placeholder, or else the administrators. */
+  static List<String> withOwnerLeads(DecisionContext context, List<String> named) {
+    if (!named.contains(Teams.OWNER_LEADS)) {
+      return named;
+    }
+    Teams teams = context.rules().accessRules().roles().teams();
+    Optional<String> team = context.state().startInfo().owner().team();
+    String role =
+        team.map(teams.defined()::get)
+            .filter(it -> !it.leads().isEmpty())
+            .map(it -> Teams.leadRoleOf(it.name()))
+            .orElse(Role.ADMIN);
+    return named.stream()
+        .map(it -> it.equals(Teams.OWNER_LEADS) ? "role:" + role : it)
+        .distinct()
+        .toList();
+  }
+}

@@ -1,0 +1,143 @@
+package io.signalbox.engine.run.interpreter.task;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.engine.run.interpreter.decision.DecisionContext;
+import io.signalbox.engine.run.state.RunState;
+import io.signalbox.engine.run.state.TaskExecution;
+import io.signalbox.engine.run.state.TaskState;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.action.ActionCorrection;
+import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.WorkflowError;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Registers the compensations of tasks, switches a run that faults or is cancelled to compensating,
+ * and records the end of each compensation.
+ */
+public record CompensationHandler(DecisionContext context, TaskCanceller canceller) {
+  /** Fails if the run cannot register another compensation. */
+  void requireCapacity(WorkflowStep step) {
+    int max = context.bounds().beyond().compensations();
+    if (step.beyond().compensation().isPresent() && context.state().saga().kept().size() >= max) {
+      throw new IllegalArgumentException(
+          "The run already has %d tasks to undo, which is the limit".formatted(max)
+              + " (signalbox.runtime.runs.extensions.compensations).");
+    }
+  }
+
+  /** Returns the variables that the task's compensation will need; empty if it declares none. */
+  Optional<JsonNode> compensable(WorkflowStep step, TaskExecution execution) {
+    if (step.beyond().compensation().isEmpty()) {
+      return Optional.empty();
+    }
+    Map<String, JsonNode> variables = new HashMap<>();
+    context.variables().bind(execution, variables);
+    ObjectNode bound = Json.object();
+    variables.forEach(bound::set);
+    return Optional.of(bound);
+  }
+
+  /**
+   * Returns the work of a task whose output has failed, if it must be undone with the other tasks.
+   * A run that has nothing else to undo keeps the work, so that a retry can use it.
+   */
+  Optional<RunEvent.TaskFaulted.DoneWork> doneWork(
+      WorkflowStep step, TaskExecution execution, JsonNode output) {
+    return compensable(step, execution)
+        .filter(
+            _ ->
+                isRequired()
+                    || context.definition().steps().values().stream()
+                        .anyMatch(it -> it.task() instanceof WorkflowTask.Compensate))
+        .map(it -> new RunEvent.TaskFaulted.DoneWork(output, it));
+  }
+
+  /** Returns whether the run must compensate before it ends, or has a compensation in progress. */
+  public boolean isRequired() {
+    RunState state = context.state();
+    return state.saga().cause().isEmpty()
+        && (!state.saga().kept().isEmpty()
+            || state.live().values().stream()
+                .anyMatch(execution -> execution.work() instanceof TaskState.Undo));
+  }
+
+  void fault(WorkflowError error) {
+    begin(
+        new RunEvent.RunCompensating(Optional.of(error), Optional.empty(), Optional.empty()),
+        "the run faulted");
+  }
+
+  public void cancel(String by, Optional<String> reason) {
+    begin(
+        new RunEvent.RunCompensating(Optional.empty(), Optional.of(by), reason),
+        "the run was cancelled");
+  }
+
+  /** Cancels everything except compensations that are already in progress. */
+  private void begin(RunEvent.RunCompensating event, String reason) {
+    List<TaskExecution> cancelled =
+        context.state().live().values().stream()
+            .filter(it -> it.id() != RunState.ROOT && !(it.work() instanceof TaskState.Leaving))
+            .filter(it -> enclosingCompensation(it) == null)
+            .sorted(Comparator.comparingLong(TaskExecution::id).reversed())
+            .toList();
+    List<TaskExecution> enclosing =
+        cancelled.stream().filter(execution -> !containsNoCompensation(execution)).toList();
+    cancelled.stream()
+        .filter(this::containsNoCompensation)
+        .forEach(execution -> canceller.cancel(execution, reason));
+    context.record(event);
+    enclosing.forEach(execution -> canceller.cancel(execution, reason));
+    context.schedule(RunState.ROOT);
+  }
+
+  /** A task that encloses a running compensation is only cancelled after that has been detached. */
+  private boolean containsNoCompensation(TaskExecution execution) {
+    return context.state().descendants(execution.id()).stream()
+        .noneMatch(id -> context.state().get(id).work() instanceof TaskState.Undo);
+  }
+
+  /** Returns the compensation that is or encloses the task execution. */
+  @Nullable TaskExecution enclosingCompensation(TaskExecution execution) {
+    return context
+        .state()
+        .lineage(execution)
+        .filter(it -> it.work() instanceof TaskState.Undo)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Completes a compensation after its last task. */
+  void complete(TaskExecution execution) {
+    // Otherwise any author could free an identity or a limit with a compensation that undoes
+    // nothing.
+    Optional<Boolean> reverses =
+        context
+            .definition()
+            .author()
+            .map(author -> author.rights(context.rules().accessRules().roles()))
+            .map(
+                rights ->
+                    rights
+                        .map(it -> it.allowsInAllNamespaces(ActionCorrection.PERMISSION))
+                        .orElse(true))
+            .filter(it -> it);
+    context.record(new RunEvent.CompensationCompleted(execution.id(), execution.task(), reverses));
+    context.schedule(execution.parent());
+  }
+
+  void fail(TaskExecution execution, WorkflowError error) {
+    canceller.cancelBelow(execution.id(), "the compensation failed");
+    context.record(new RunEvent.CompensationFaulted(execution.id(), execution.task(), error));
+    context.schedule(execution.parent());
+  }
+}

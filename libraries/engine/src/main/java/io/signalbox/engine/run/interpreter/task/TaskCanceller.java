@@ -1,0 +1,68 @@
+package io.signalbox.engine.run.interpreter.task;
+
+import io.signalbox.engine.run.interpreter.decision.DecisionContext;
+import io.signalbox.engine.run.interpreter.decision.WorkflowErrors;
+import io.signalbox.engine.run.state.CallEventApplier;
+import io.signalbox.engine.run.state.CallSideEffects;
+import io.signalbox.engine.run.state.TaskExecution;
+import io.signalbox.engine.run.state.TaskState;
+import io.signalbox.engine.run.state.TaskState.Stage;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.agent.ClientTool;
+import io.signalbox.protocol.run.RunEvent;
+import java.util.Optional;
+
+/**
+ * Cancels tasks, and records the calls that they abandon.
+ *
+ * @param ownsCalls false if the calls were copied from another run, which learns their outcomes
+ */
+public record TaskCanceller(DecisionContext context, boolean ownsCalls) {
+  public void cancel(TaskExecution execution, String reason) {
+    recordUnknownOutcome(execution, reason);
+    context.record(new RunEvent.TaskCancelled(execution.id(), execution.task(), reason));
+  }
+
+  /** Records that an abandoned call may have taken effect. The run keeps it if it is a write. */
+  void recordUnknownOutcome(TaskExecution execution, String reason) {
+    Optional<TaskState.Calling> found =
+        CallEventApplier.currentCall(context.state(), execution.id())
+            .filter(it -> !it.kind().durable() && it.stage() != Stage.TOLD);
+    if (found.isEmpty()) {
+      return;
+    }
+    TaskState.Calling call = found.get();
+    boolean isInFlight =
+        execution.work() instanceof TaskState.Calling && call.stage() != Stage.ASKING;
+    boolean isKept =
+        ownsCalls
+            && (isInFlight || call.doubts() > 0)
+            && CallSideEffects.writes(call)
+            && call.tool().filter(ClientTool::runsInClient).isEmpty()
+            && !context.isReplay();
+    if (isInFlight || isKept) {
+      String when = isInFlight ? " while the call was in flight" : " before the outcome was known";
+      context.record(
+          new RunEvent.CallUnknown(
+              execution.id(),
+              execution.task(),
+              call.key(),
+              call.onUnknownOutcome(),
+              reason + when,
+              (isKept ? ErrorCode.CALL_ABANDONED : ErrorCode.OUTCOME_UNKNOWN).asField()));
+    }
+  }
+
+  public void cancelBelow(long id, String reason) {
+    for (long child : context.state().descendants(id).reversed()) {
+      TaskExecution execution = context.state().get(child);
+      if (execution.work() instanceof TaskState.Undo) {
+        context.record(
+            new RunEvent.CompensationFaulted(
+                child, execution.task(), WorkflowErrors.runtime(reason, execution.task())));
+      } else {
+        cancel(execution, reason);
+      }
+    }
+  }
+}

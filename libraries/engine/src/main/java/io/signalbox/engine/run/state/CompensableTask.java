@@ -1,0 +1,19 @@
+package io.signalbox.engine.run.state;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+
+/**
+ * A completed task that can be compensated.
+ *
+ * @param id the id of its task execution
+ * @param task its JSON pointer
+ * @param variables the variables of its enclosing loops and handlers
+ * @param within its enclosing executions, nearest first
+ */
+public record CompensableTask(
+    long id, String task, JsonNode input, JsonNode output, JsonNode variables, List<Long> within) {
+  public CompensableTask {
+    within = List.copyOf(within);
+  }
+}

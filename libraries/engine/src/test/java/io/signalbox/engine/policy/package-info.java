@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.engine.policy;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Tests of the stored form of the engine's own data. */
+@NullMarked
+package io.signalbox.engine.run.state;
+
+import org.jspecify.annotations.NullMarked;

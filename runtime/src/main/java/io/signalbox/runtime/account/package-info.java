@@ -1,5 +1,0 @@
-/** Stores each principal's connections, and signs the assertions that name a call's owner. */
-@NullMarked
-package io.signalbox.runtime.account;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Stores the record of actions: the claims of runs, and the states that follow from journals. */
-@NullMarked
-package io.signalbox.runtime.action;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Stores large values and collects them once nothing refers to them. */
-@NullMarked
-package io.signalbox.runtime.blob;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Validates crew definitions and compiles them to ordinary workflows (see docs/guides/crews.md).
- */
-@NullMarked
-package io.signalbox.runtime.crew;
-
-import org.jspecify.annotations.NullMarked;

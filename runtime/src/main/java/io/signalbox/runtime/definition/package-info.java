@@ -1,8 +1,0 @@
-/**
- * Parses and validates workflow definitions, producing the interpreter's model or a list of
- * validation errors.
- */
-@NullMarked
-package io.signalbox.runtime.definition;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Decides whether a workflow stays within the rights that its author could delegate to it. */
-@NullMarked
-package io.signalbox.runtime.delegation;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The model calls that are made on their request's thread and recorded in the call log. */
-@NullMarked
-package io.signalbox.runtime.direct;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Dry runs of workflows, which use the real interpreter and stubs for everything external. */
-@NullMarked
-package io.signalbox.runtime.dryrun;
-
-import org.jspecify.annotations.NullMarked;

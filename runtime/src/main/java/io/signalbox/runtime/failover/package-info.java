@@ -1,8 +1,0 @@
-/**
- * Finds the runs that lost journal rows in a database failover, and sets them aside for an
- * operator.
- */
-@NullMarked
-package io.signalbox.runtime.failover;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Publishes the DSL's lifecycle events from the journal to the configured sinks. */
-@NullMarked
-package io.signalbox.runtime.lifecycle;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Pure functions that match events against filters and correlations, and compute the keys that
- * index filters.
- */
-@NullMarked
-package io.signalbox.runtime.match;
-
-import org.jspecify.annotations.NullMarked;

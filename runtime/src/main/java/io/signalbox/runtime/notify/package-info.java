@@ -1,5 +1,0 @@
-/** Notifies approvers and manages approval links. */
-@NullMarked
-package io.signalbox.runtime.notify;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * OpenID Connect: verifies issuers' tokens, maps them to principals and implements single sign-on.
- */
-@NullMarked
-package io.signalbox.runtime.oidc;
-
-import org.jspecify.annotations.NullMarked;

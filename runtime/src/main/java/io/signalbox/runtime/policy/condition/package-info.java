@@ -1,8 +1,0 @@
-/**
- * Compiles the CEL conditions of policies and evaluates which rules apply to a call. All code is
- * pure.
- */
-@NullMarked
-package io.signalbox.runtime.policy.condition;
-
-import org.jspecify.annotations.NullMarked;

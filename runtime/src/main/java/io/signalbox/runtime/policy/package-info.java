@@ -1,8 +1,0 @@
-/**
- * The policy engine, which decides whether a call is allowed, denied or needs approval. All
- * decisions are pure.
- */
-@NullMarked
-package io.signalbox.runtime.policy;
-
-import org.jspecify.annotations.NullMarked;

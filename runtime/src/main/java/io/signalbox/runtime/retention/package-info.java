@@ -1,5 +1,0 @@
-/** Archives and deletes ended runs, their journals and unreferenced values. */
-@NullMarked
-package io.signalbox.runtime.retention;
-
-import org.jspecify.annotations.NullMarked;

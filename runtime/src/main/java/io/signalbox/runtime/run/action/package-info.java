@@ -1,5 +1,0 @@
-/** The pure rules of the record of actions: its rows, and what a decision learns from them. */
-@NullMarked
-package io.signalbox.runtime.run.action;
-
-import org.jspecify.annotations.NullMarked;

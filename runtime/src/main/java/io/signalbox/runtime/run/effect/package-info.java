@@ -1,8 +1,0 @@
-/**
- * Derives the side effects of a run from its persisted events. The run entity executes them after
- * the journal write.
- */
-@NullMarked
-package io.signalbox.runtime.run.effect;
-
-import org.jspecify.annotations.NullMarked;

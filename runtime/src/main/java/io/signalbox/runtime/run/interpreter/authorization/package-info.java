@@ -1,5 +1,0 @@
-/** Layer 4 of the interpreter: policy decisions, approval requests and local tool calls. */
-@NullMarked
-package io.signalbox.runtime.run.interpreter.authorization;
-
-import org.jspecify.annotations.NullMarked;

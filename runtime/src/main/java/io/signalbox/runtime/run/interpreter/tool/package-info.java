@@ -1,5 +1,0 @@
-/** Layer 6 of the interpreter: the tool calls of workflows, agents, jobs and replays. */
-@NullMarked
-package io.signalbox.runtime.run.interpreter.tool;
-
-import org.jspecify.annotations.NullMarked;

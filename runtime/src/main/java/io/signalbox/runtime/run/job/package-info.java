@@ -1,8 +1,0 @@
-/**
- * Decides whether a request to a job repeats an earlier call or is a new one (decision 28). All
- * classes only read the run's state.
- */
-@NullMarked
-package io.signalbox.runtime.run.job;
-
-import org.jspecify.annotations.NullMarked;

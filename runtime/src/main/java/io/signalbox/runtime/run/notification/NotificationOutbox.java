@@ -1,0 +1,216 @@
+package io.signalbox.runtime.run.notification;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.account.ConsentWait;
+import io.signalbox.protocol.approval.NotificationChannel;
+import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.notify.Announcement;
+import io.signalbox.protocol.notify.NotificationRequest.Topic;
+import io.signalbox.protocol.quota.BudgetNotice;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.runtime.storage.FairQueueSql;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The table of notifications. A claimed row belongs to one node until its lease expires, and a
+ * notification that fails too often becomes a dead letter. Only the database's clock is used.
+ */
+final class NotificationOutbox {
+  /**
+   * A due notification, with its approval as the views have it.
+   *
+   * @param what the topic, if the notification is about an approval
+   * @param notice the message, if it is about anything else
+   */
+  record Due(
+      String tenant,
+      String id,
+      String run,
+      String approvalId,
+      String channelName,
+      String recipient,
+      Optional<Topic> what,
+      Optional<Announcement.Content> notice,
+      int attempts,
+      Optional<ApprovalView> approval,
+      Optional<NotificationChannel> channel,
+      Optional<JsonNode> asked,
+      boolean askedPending) {}
+
+  /**
+   * Claims the due notifications. Each attempt is counted before it is made. An unreadable
+   * notification is tried again when its lease ends, and becomes a dead letter after its last
+   * attempt.
+   */
+  static List<Due> claimDue(Connection connection, int max, NotifySettings settings)
+      throws SQLException {
+    List<Due> due = new ArrayList<>();
+    String sql =
+        FairQueueSql.due("notification", "state = 'due'")
+            + """
+                , taken as (
+                  update notification set attempts = attempts + 1,
+                         next_try = now() + ? * interval '1 millisecond'
+                   where (tenant, id) in (select tenant, id from due)
+                  returning *)
+                select t.tenant, t.id, t.run, t.approval, t.channel, t.recipient, t.what, t.attempts,
+                       v.body as approval_body, r.body as channel_body,
+                       (select a.reference from notification a
+                         where a.tenant = t.tenant and a.approval = t.approval
+                           and a.channel = t.channel and a.recipient = t.recipient
+                           and a.step = t.step and a.what <> 'settled' limit 1),
+                       exists (select 1 from notification a
+                         where a.tenant = t.tenant and a.approval = t.approval
+                           and a.channel = t.channel and a.recipient = t.recipient
+                           and a.step = t.step and a.what <> 'settled' and a.state = 'due') as request_due,
+                       t.notice
+                  from taken t
+                  left join approval_view v on v.tenant = t.tenant and v.id = t.approval
+                  left join lateral (
+                    select body from resource r
+                     where r.tenant = t.tenant and r.kind = 'channel' and r.namespace = ''
+                       and r.name = t.channel and r.deleted_at is null
+                     order by r.ordinal desc limit 1) r on true
+                """;
+    Sql.RowHandler collect =
+        row -> {
+          Optional<Due> read =
+              UnreadableRows.read(
+                  "notification", row.getString("id"), () -> readDue(row, settings.publicUrl()));
+          read.ifPresent(due::add);
+          if (read.isEmpty() && row.getInt("attempts") >= settings.attempts()) {
+            String reason = "The stored notification, its approval or its channel cannot be read.";
+            moveToDeadLetters(connection, row.getString("tenant"), row.getString("id"), reason);
+          }
+        };
+    Sql.forEach(connection, sql, collect, max, max, settings.lease().toMillis());
+    return due;
+  }
+
+  /** Replaces a notification for a whole channel with one per recipient. */
+  static void splitByRecipient(Connection connection, Due due, List<String> recipients)
+      throws SQLException {
+    for (String recipient : recipients) {
+      String sql =
+          "insert into notification (tenant, run, approval, channel, recipient, what, step, notice)"
+              + " select tenant, run, approval, channel, ?, what, step, notice from notification"
+              + " where tenant = ? and id = ? on conflict do nothing";
+      Sql.update(connection, sql, recipient, due.tenant(), due.id());
+    }
+    Sql.update(
+        connection, "delete from notification where tenant = ? and id = ?", due.tenant(), due.id());
+  }
+
+  static int markDone(Connection connection, Due due, Optional<JsonNode> reference)
+      throws SQLException {
+    String sql =
+        "update notification set state = 'done', reason = null,"
+            + " reference = coalesce(?::json, reference) where tenant = ? and id = ?";
+    return Sql.update(connection, sql, reference.map(JsonNode::toString), due.tenant(), due.id());
+  }
+
+  static void reschedule(Connection connection, Due due, String reason, Duration pause)
+      throws SQLException {
+    String sql =
+        "update notification set reason = ?, next_try = now() + ? * interval '1 millisecond'"
+            + " where tenant = ? and id = ? and state = 'due'";
+    Sql.update(connection, sql, reason, pause.toMillis(), due.tenant(), due.id());
+  }
+
+  /** Sends none of the waiting notifications of this one's channel before the pause has ended. */
+  static void postponeChannel(Connection connection, Due due, Duration pause) throws SQLException {
+    String sql =
+        """
+        update notification set next_try = greatest(next_try, now() + ? * interval '1 millisecond')
+        where (tenant, id) in (select tenant, id from notification
+                               where tenant = ? and channel = ? and state = 'due'
+                               order by id for update)
+        """;
+    Sql.update(connection, sql, pause.toMillis(), due.tenant(), due.channelName());
+  }
+
+  /** Gives up on a notification and records it as a dead letter. */
+  static void moveToDeadLetters(Connection connection, Due due, String reason) throws SQLException {
+    moveToDeadLetters(connection, due.tenant(), due.id(), reason);
+  }
+
+  private static void moveToDeadLetters(
+      Connection connection, String tenant, String id, String reason) throws SQLException {
+    String sql =
+        """
+        with gone as (
+          update notification set state = 'dead', reason = ?
+           where tenant = ? and id = ? and state = 'due' returning *)
+        insert into dead_letter
+               (tenant, id, kind, attempts, reason, run, target, source, event_id, body)
+        select tenant, gen_random_uuid()::text, 'notification', attempts, reason, run, channel,
+               'urn:signalbox:notification', id,
+               json_build_object(case when notice is not null then 'notice' else 'approval' end,
+                                 coalesce(notice, to_json(approval)), 'channel', channel,
+                                 'recipient', recipient, 'what', what)
+          from gone
+        """;
+    Sql.update(connection, sql, reason, tenant, id);
+  }
+
+  /** Deletes old notifications and expired links. */
+  static void trim(Connection connection, Duration retention) throws SQLException {
+    String deleteOld =
+        "delete from notification where (tenant, id) in (select tenant, id from notification where"
+            + " state = 'done' and made_at < now() - ? * interval '1 millisecond' limit 5000)";
+    Sql.update(connection, deleteOld, retention.toMillis());
+    String deleteLinks =
+        "delete from decision_link where id in (select id from decision_link"
+            + " where expires_at < now() - ? * interval '1 millisecond' limit 5000)";
+    Sql.update(connection, deleteLinks, retention.toMillis());
+  }
+
+  static <T> Optional<T> read(ResultSet row, String column, Class<T> type) throws SQLException {
+    String json = row.getString(column);
+    return json == null ? Optional.empty() : Optional.of(Sql.parseJson(json, type));
+  }
+
+  private static Optional<Announcement.Content> readNotice(ResultSet row, String publicUrl)
+      throws SQLException {
+    return switch (row.getString("what")) {
+      case "budget" -> read(row, "notice", BudgetNotice.class).map(Announcement.Content::of);
+      case "problem" ->
+          read(row, "notice", JsonNode.class)
+              .map(it -> Announcement.Content.ofProblem(it, publicUrl));
+      case ConsentWait.KIND -> {
+        ConsentWait consent = Sql.json(row, "notice", ConsentWait.class);
+        String link = consent.link(row.getString("tenant"), publicUrl);
+        yield Optional.of(Announcement.Content.of(consent, row.getString("run"), link));
+      }
+      default -> Optional.empty();
+    };
+  }
+
+  private static Due readDue(ResultSet row, String publicUrl) throws SQLException {
+    Optional<Announcement.Content> notice = readNotice(row, publicUrl);
+    return new Due(
+        row.getString("tenant"),
+        row.getString("id"),
+        row.getString("run"),
+        row.getString("approval"),
+        row.getString("channel"),
+        row.getString("recipient"),
+        Optional.of(row.getString("what"))
+            .filter(_ -> notice.isEmpty())
+            .map(it -> Topic.valueOf(it.toUpperCase(Locale.ROOT))),
+        notice,
+        row.getInt("attempts"),
+        read(row, "approval_body", ApprovalView.class),
+        read(row, "channel_body", NotificationChannel.class),
+        read(row, "reference", JsonNode.class),
+        row.getBoolean("request_due"));
+  }
+}

@@ -1,5 +1,0 @@
-/** The rules that say what happens to an earlier call when its task runs again. */
-@NullMarked
-package io.signalbox.runtime.run.retry;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Feeds the taint analysis from the transcript of an agent that runs outside the gateway. It runs
- * beside the model call and outside any actor, and gives the run only bounded evidence.
- */
-@NullMarked
-package io.signalbox.runtime.transcript;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Timers, crash recovery and lost messages, all handled through one table of scheduled wake-ups.
- */
-@NullMarked
-package io.signalbox.runtime.wake;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.runtime.access.oidc;
+
+import org.jspecify.annotations.NullMarked;

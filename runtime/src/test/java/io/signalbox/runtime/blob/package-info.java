@@ -1,4 +1,0 @@
-@NullMarked
-package io.signalbox.runtime.blob;
-
-import org.jspecify.annotations.NullMarked;

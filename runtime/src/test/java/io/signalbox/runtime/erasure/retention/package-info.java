@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.runtime.erasure.retention;
+
+import org.jspecify.annotations.NullMarked;

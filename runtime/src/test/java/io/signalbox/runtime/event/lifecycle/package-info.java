@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.runtime.event.lifecycle;
+
+import org.jspecify.annotations.NullMarked;

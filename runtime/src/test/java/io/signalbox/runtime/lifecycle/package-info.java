@@ -1,4 +1,0 @@
-@NullMarked
-package io.signalbox.runtime.lifecycle;
-
-import org.jspecify.annotations.NullMarked;

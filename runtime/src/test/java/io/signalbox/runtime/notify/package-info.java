@@ -1,4 +1,0 @@
-@NullMarked
-package io.signalbox.runtime.notify;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.signalbox.runtime.oidc;
-
-import org.jspecify.annotations.NullMarked;

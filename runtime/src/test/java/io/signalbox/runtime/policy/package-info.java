@@ -1,4 +1,0 @@
-@NullMarked
-package io.signalbox.runtime.policy;
-
-import org.jspecify.annotations.NullMarked;

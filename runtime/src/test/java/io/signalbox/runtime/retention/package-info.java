@@ -1,4 +1,0 @@
-@NullMarked
-package io.signalbox.runtime.retention;
-
-import org.jspecify.annotations.NullMarked;

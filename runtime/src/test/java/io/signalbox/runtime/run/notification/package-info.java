@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.runtime.run.notification;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of the stored form of the engine's own data. */
-@NullMarked
-package io.signalbox.runtime.run.state;
-
-import org.jspecify.annotations.NullMarked;
