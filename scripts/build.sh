@@ -84,9 +84,10 @@ find_outdated() { # PROGRAM...: sets $outdated
 }
 
 need_build() { # PROGRAM...
+  outdated=
+  [ -n "$packaged" ] || find_outdated "$@"
+  [ -z "$outdated" ] || need_programs
   find_java
-  [ -z "$packaged" ] || return 0
-  find_outdated "$@"
   [ -n "$outdated" ] || return 0
   { mkdir -p "$output" && [ -w "$output" ]; } 2>/dev/null \
     || fail "The sources are newer than the build, and $home is not writable." "Ask its owner to run \`signalbox build\`."

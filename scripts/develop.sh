@@ -7,6 +7,9 @@ needs_sources() { # COMMAND
 }
 
 run_tests() {
+  also_needed='xargs'
+  [ "$system" != Linux ] || also_needed='xargs setpriv setsid prlimit'
+  need_programs
   find_java
   find_maven
   need_node
@@ -22,6 +25,7 @@ run_tests() {
 }
 
 package() {
+  need_programs
   find_java
   need_node
   PATH=$build_path HOST_PLATFORM=$(host_platform) exec "$home/deploy/distribution/package" "$@"
