@@ -71,7 +71,7 @@ final class ServerProcess implements AutoCloseable {
 
   /** Sends a signal by its name, such as {@code STOP}. */
   void signal(String name) throws IOException, InterruptedException {
-    new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
+    new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start().waitFor();
   }
 
   /** Waits until it ends by itself; answers with its exit code. */

@@ -69,7 +69,7 @@ public final class BenchPostgres implements AutoCloseable {
           Path.of("/"),
           Duration.ofSeconds(10),
           Map.of(),
-          List.of("kill", "-" + name, Long.toString(process.pid())));
+          List.of("sh", "-c", "kill -" + name + " " + process.pid()));
     } catch (IOException e) {
       if (process.isAlive()) {
         throw e;

@@ -221,7 +221,7 @@ public final class GatewayProcess implements AutoCloseable {
         Path.of("/"),
         Duration.ofSeconds(10),
         Map.of(),
-        List.of("kill", "-" + name, Long.toString(pid())));
+        List.of("sh", "-c", "kill -" + name + " " + pid()));
   }
 
   /** Kills the process with SIGKILL. */

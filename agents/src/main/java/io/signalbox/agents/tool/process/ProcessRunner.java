@@ -134,7 +134,8 @@ final class ProcessRunner {
   private void kill(boolean force) {
     try {
       if (platform.isLinux()) {
-        new ProcessBuilder("kill", "-KILL", "--", "-" + process.pid())
+        // Minimal systems have kill only as a command of the shell.
+        new ProcessBuilder("sh", "-c", "kill -KILL -" + process.pid())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start()
