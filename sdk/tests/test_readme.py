@@ -100,8 +100,9 @@ def test_no_command_has_a_comment() -> None:
 @pytest.mark.long
 @pytest.mark.parametrize("shell", SHELLS)
 def test_every_block_works_when_pasted(shell: str) -> None:
-    if not shutil.which(shell):
-        pytest.skip(f"{shell} is not installed.")
+    for program in (shell, "curl", "jq"):
+        if not shutil.which(program):
+            pytest.skip(f"{program} is not installed.")
     (first, _), *steps = read_steps()
     assert first == "./signalbox demo\n./signalbox test"
     with open_terminal(shell) as terminal:

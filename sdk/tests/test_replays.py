@@ -2,6 +2,7 @@
 
 import json
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -238,6 +239,7 @@ assert httpx.post(os.environ["REAL"][::-1] + "/jobs/own-name/mcp", headers=heade
 
 
 @pytest.mark.long
+@pytest.mark.skipif(not shutil.which("ps"), reason="ps is not installed.")
 @pytest.mark.parametrize("verb", [["replay", "taped", "--name", "interrupted"], ["eval", "notes", "--repeats", "3", "--parallel", "1"]])
 def test_an_interrupt_stops_the_command_and_ends_the_work(run, admin, notes, tmp_path, verb):
     os.mkfifo(tmp_path / "pid")

@@ -23,7 +23,8 @@ class LoopbackNetwork:
         _call("unshare")
         try:
             self._inner = os.open(OWN_NAMESPACE, os.O_RDONLY)
-            subprocess.run(["ip", "link", "set", "lo", "up"], check=True, timeout=60)
+            if subprocess.run(["ip", "link", "set", "lo", "up"], check=False, timeout=60).returncode:
+                raise PermissionError("ip cannot bring up the loopback interface without CAP_NET_ADMIN.")
             assert not subprocess.run(["ip", "route"], check=True, capture_output=True, timeout=60).stdout
         except BaseException:
             self.leave()

@@ -1,7 +1,8 @@
 package io.signalbox.bench;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.signalbox.boot.OptionalPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,9 +21,10 @@ public final class LastRelease {
       return chosen;
     }
     String commit = Files.readString(Path.of("../e2e/release/last-release.txt")).strip();
-    assumeThat(new ProcessBuilder("git", "cat-file", "-e", commit + "^{commit}").start().waitFor())
-        .as("the clone contains the commit of the last release")
-        .isZero();
+    OptionalPrograms.require("git");
+    assumeTrue(
+        new ProcessBuilder("git", "cat-file", "-e", commit + "^{commit}").start().waitFor() == 0,
+        "This clone lacks the commit of the last release.");
     return commit;
   }
 }

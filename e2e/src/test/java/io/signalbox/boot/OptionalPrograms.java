@@ -11,11 +11,11 @@ import java.util.stream.Stream;
 public final class OptionalPrograms {
   private OptionalPrograms() {}
 
-  /** Skips the test if the program is missing. CI installs every program, so it skips no test. */
+  /** Skips the test if the program is missing. {@code .ci/run} counts such a skip as a failure. */
   public static void require(String program) {
     boolean installed =
         Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
             .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
-    assumeTrue(installed || System.getenv("CI") != null, program + " is not installed");
+    assumeTrue(installed, program + " is not installed");
   }
 }

@@ -1,9 +1,9 @@
 package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.signalbox.boot.OptionalPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,10 +114,7 @@ final class GetStartedJourney {
   }
 
   private void execute(List<TutorialStep> steps) throws Exception {
-    assumeTrue(
-        System.getenv("CI") != null
-            || run(shell("command -v curl && command -v jq && command -v python3")) == 0,
-        "The tutorials need curl, jq and python3.");
+    List.of("bash", "curl", "jq", "python3").forEach(OptionalPrograms::require);
     int port = Ports.free();
     int stubPort = Ports.free();
     ProcessBuilder shell = shell(script(steps));

@@ -2,6 +2,7 @@ package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.boot.OptionalPrograms;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -215,6 +216,7 @@ class LauncherJourney {
 
   @Test
   void onMacOsAServerAndACacheBuildAreFoundAndStoppedWithoutLinuxPrograms() throws Exception {
+    OptionalPrograms.require("ps");
     pretendToBe("Darwin", "arm64");
     Files.writeString(folder.resolve("lib/release"), "1.0 macos-aarch64\n");
     startWithCacheBuildWaiting();

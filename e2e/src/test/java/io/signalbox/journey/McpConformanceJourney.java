@@ -49,7 +49,9 @@ class McpConformanceJourney {
 
   @AfterAll
   static void leave() {
-    fixture.close();
+    if (fixture != null) {
+      fixture.close();
+    }
   }
 
   @Test

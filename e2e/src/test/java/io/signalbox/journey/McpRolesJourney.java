@@ -55,7 +55,9 @@ class McpRolesJourney {
 
   @AfterAll
   static void leave() {
-    fixture.close();
+    if (fixture != null) {
+      fixture.close();
+    }
   }
 
   private McpClient as(String role, String... tools) throws Exception {

@@ -56,7 +56,9 @@ class McpServersJourney {
 
   @AfterAll
   static void leave() {
-    everything.destroyForcibly();
+    if (everything != null) {
+      everything.destroyForcibly();
+    }
   }
 
   private static Process remote() throws Exception {

@@ -71,7 +71,9 @@ class McpTrustJourney {
 
   @AfterAll
   static void leave() {
-    fixture.close();
+    if (fixture != null) {
+      fixture.close();
+    }
     ISSUER.close();
   }
 

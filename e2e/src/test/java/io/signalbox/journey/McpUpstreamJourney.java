@@ -52,7 +52,9 @@ class McpUpstreamJourney {
 
   @AfterAll
   static void stop() {
-    server.close();
+    if (server != null) {
+      server.close();
+    }
   }
 
   private static void federate(String name, String path, String more) throws Exception {

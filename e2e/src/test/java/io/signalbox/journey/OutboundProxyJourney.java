@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import io.signalbox.boot.OptionalPrograms;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.CompanyNetwork.Situation;
 import java.io.IOException;
@@ -76,6 +77,7 @@ class OutboundProxyJourney {
 
   @BeforeAll
   static void start() throws Exception {
+    List.of("curl", "openssl", "tinyproxy").forEach(OptionalPrograms::require);
     network = new CompanyNetwork(Files.createDirectory(data.resolve("network")));
     String issuers =
         Stream.of(Situation.values())
@@ -127,7 +129,9 @@ class OutboundProxyJourney {
   static void stop() throws Exception {
     try (var _ = network;
         var _ = gateway) {
-      connector.destroyForcibly().waitFor();
+      if (connector != null) {
+        connector.destroyForcibly().waitFor();
+      }
     }
   }
 

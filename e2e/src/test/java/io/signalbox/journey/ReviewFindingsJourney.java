@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.boot.OptionalPrograms;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -214,6 +215,7 @@ class ReviewFindingsJourney extends ComplianceReviewFixture {
   }
 
   private static String released(String file) throws Exception {
+    OptionalPrograms.require("git");
     Process git =
         new ProcessBuilder("git", "show", RELEASE + ":examples/compliance/" + file)
             .redirectError(ProcessBuilder.Redirect.DISCARD)

@@ -2,7 +2,9 @@ package io.signalbox.cli.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.abort;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,6 +83,7 @@ class LocalChangeTest {
 
   @Test
   void aBadPathOrRangeIsNamed(@TempDir Path repo) throws Exception {
+    git(repo, "--version");
     assertThatThrownBy(() -> LocalChange.fromRepository(repo.resolve("no"), "HEAD"))
         .hasMessageContaining("is not a folder");
     assertThatThrownBy(() -> LocalChange.fromRepository(repo, "HEAD"))
@@ -139,6 +142,10 @@ class LocalChangeTest {
     var builder =
         new ProcessBuilder("git", "-c", "maintenance.auto=false").directory(repo.toFile());
     builder.command().addAll(List.of(arguments));
-    assertThat(builder.start().waitFor()).isZero();
+    try {
+      assertThat(builder.start().waitFor()).isZero();
+    } catch (IOException _) {
+      abort("git is not installed");
+    }
   }
 }

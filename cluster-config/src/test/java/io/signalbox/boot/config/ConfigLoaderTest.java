@@ -2,7 +2,7 @@ package io.signalbox.boot.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThatCode;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -176,7 +176,11 @@ class ConfigLoaderTest {
 
   @Test
   void loadedSettingsTellWhetherOnlyTheSecretOpensThePort() throws Exception {
-    assumeThatCode(ConfigLoader.LocalAddressResolver::find).doesNotThrowAnyException();
+    try {
+      var _ = ConfigLoader.LocalAddressResolver.find();
+    } catch (InvalidConfigurationException _) {
+      abort("This machine has no single address besides loopback.");
+    }
     Map<String, String> variables = new HashMap<>();
     variables.put("SIGNALBOX_CLUSTER_DISCOVERY_SECRET", "sixteen or more of them");
     variables.put("SIGNALBOX_DATABASE_URL", "postgresql://me:pw@db.example/signalbox");

@@ -2,6 +2,7 @@ package io.signalbox.boot.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.boot.OptionalPrograms;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -94,6 +95,7 @@ class ArchiveExamplesTest {
 
   @Test
   void untrackedFilesOfAGitCheckoutStayOut(@TempDir Path checkout) throws Exception {
+    OptionalPrograms.require("git");
     Files.createDirectories(checkout.resolve("sdk/typescript/src"));
     Path example = Files.createDirectories(checkout.resolve("examples/chat"));
     Files.createFile(example.resolve("a b.yaml"));

@@ -3,13 +3,13 @@ package io.signalbox.boot.deploy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Splitter;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.GatewayNode;
+import io.signalbox.boot.OptionalPrograms;
 import io.signalbox.boot.config.BootSettings;
 import io.signalbox.boot.config.ConfigLoader;
 import io.signalbox.boot.config.DiscoverySettings;
@@ -161,7 +161,7 @@ class DeploymentTest {
 
   @Test
   void systemdUnderstandsTheServices() throws Exception {
-    assumeThat(Path.of("/usr/bin/systemd-analyze")).exists();
+    OptionalPrograms.require("systemd-analyze");
     Path folder = Files.createTempDirectory("units");
     List<String> line = new ArrayList<>(List.of("systemd-analyze", "verify"));
     for (String name : List.of("signalbox.service", "signalbox-connector.service")) {

@@ -12,6 +12,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.fabric8.openshift.api.model.monitoring.v1.PrometheusRule;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
+import io.signalbox.boot.OptionalPrograms;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,6 +108,7 @@ class HelmChartTest {
 
   @Test
   void aValueThatTheChartDoesNotKnowIsRefused() {
+    OptionalPrograms.require("npm");
     assertThatThrownBy(() -> HelmChart.render("--set", "replicas=5"))
         .hasMessageContaining("replicas");
     assertThatThrownBy(() -> HelmChart.render("--set", "defaults.replicas=many"))

@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import io.kubernetes.client.openapi.models.V1Ingress;
 import io.kubernetes.client.openapi.models.V1PodTemplateSpec;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
+import io.signalbox.boot.OptionalPrograms;
 import io.signalbox.protocol.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,6 +170,7 @@ class HelmChartValuesTest {
 
   @Test
   void theChartRefusesIncompleteAndConflictingValues() {
+    OptionalPrograms.require("npm");
     Map.of(
             "ingress.enabled=true", "ingress.hosts is empty",
             "defaults.podLabels.app\\.kubernetes\\.io/name=x", "belongs to the chart",

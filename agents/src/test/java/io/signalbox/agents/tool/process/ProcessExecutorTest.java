@@ -195,8 +195,13 @@ class ProcessExecutorTest {
   }
 
   @Test
-  void aProcessRunsAsAnotherUserIfTheGatewayIsRoot() {
-    assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
+  void aProcessRunsAsAnotherUserIfTheGatewayIsRoot() throws Exception {
+    String probe =
+        "chown 65534:65534 \"$0\" && setpriv --reuid=65534 --regid=65534 --clear-groups true";
+    Path file = Files.createFile(folder.resolve("probe"));
+    assumeTrue(
+        new ProcessBuilder("sh", "-c", probe, file.toString()).start().waitFor() == 0,
+        "Changing the user needs root with CAP_CHOWN, CAP_SETUID and CAP_SETGID.");
     JsonNode told =
         result(
             run(

@@ -2,6 +2,7 @@ package io.signalbox.agents.tool.mcp.stdio;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.agents.tool.ScriptInterpreters;
 import io.signalbox.protocol.support.platform.Platform;
 import io.signalbox.testing.TestTime;
 import java.util.concurrent.TimeUnit;
@@ -11,6 +12,7 @@ class OrphanProcessReaperTest {
   @Test
   void onMacOsPsFindsOnlyTheProcessesWithTheMarker() throws Exception {
     try (var reaper = new OrphanProcessReaper(Platform.MACOS_AARCH64)) {
+      ScriptInterpreters.require("ps");
       var first = new ProcessBuilder("cat");
       var second = new ProcessBuilder("cat");
       String marker = reaper.mark(first.environment());
