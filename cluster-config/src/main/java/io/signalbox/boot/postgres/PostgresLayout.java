@@ -3,6 +3,7 @@ package io.signalbox.boot.postgres;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.support.platform.Platform;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -111,7 +112,7 @@ record PostgresLayout(
   static boolean isFree(int port) {
     try (ServerSocket probe = new ServerSocket()) {
       probe.setReuseAddress(true);
-      probe.bind(new InetSocketAddress("127.0.0.1", port), 1);
+      probe.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port), 1);
       return true;
     } catch (IOException e) {
       log.trace("Port {} cannot be bound.", port, e);

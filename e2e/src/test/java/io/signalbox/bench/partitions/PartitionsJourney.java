@@ -1,6 +1,7 @@
 package io.signalbox.bench.partitions;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.bench.LastRelease;
@@ -42,6 +43,10 @@ class PartitionsJourney {
   }
 
   private static JsonNode run(String options, String... values) throws Exception {
+    String probe = "unshare --mount --net --pid --fork ip link set lo up";
+    assumeTrue(
+        new ProcessBuilder("sh", "-c", probe).start().waitFor() == 0,
+        "The nodes' networks need ip, and root with CAP_SYS_ADMIN and CAP_NET_ADMIN.");
     PartitionsBench bench = new PartitionsBench();
     List<String> arguments = new ArrayList<>(List.of(("--json " + options).split(" ")));
     arguments.addAll(List.of(values));
