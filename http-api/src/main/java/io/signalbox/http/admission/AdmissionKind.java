@@ -1,6 +1,5 @@
 package io.signalbox.http.admission;
 
-
 /** How a request is treated under load. The kinds of one team do not wait behind each other. */
 public enum AdmissionKind {
   /** It never waits, like a decision or a cancellation. */

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.entity;
 
-
 import io.signalbox.protocol.run.RunCommand;
 import java.time.Duration;
 import java.util.function.LongSupplier;
