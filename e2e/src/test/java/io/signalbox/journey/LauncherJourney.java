@@ -265,8 +265,8 @@ class LauncherJourney {
     "25.0.5.1,false",
     "25.0.10,false"
   })
-  void everyProcessOfAVulnerableJavaStartsWithoutTheBase64Intrinsics(
-      String version, boolean isVulnerable) throws Exception {
+  void everyProcessStartsWithTheWorkaroundsForItsJava(String version, boolean isVulnerable)
+      throws Exception {
     replaceJava();
     Files.writeString(folder.resolve("runtime/release"), "JAVA_VERSION=\"" + version + "\"\n");
     for (String command : List.of("build", "start", "status", "verify", "connector", "sandbox")) {
@@ -275,7 +275,8 @@ class LauncherJourney {
 
     assertThat(Files.readAllLines(folder.resolve("commands")))
         .hasSize(9)
-        .allMatch(it -> it.contains("-XX:-UseBASE64Intrinsics") == isVulnerable);
+        .allMatch(it -> it.contains("-XX:-UseBASE64Intrinsics") == isVulnerable)
+        .allMatch(it -> it.contains("-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching"));
   }
 
   @ParameterizedTest
