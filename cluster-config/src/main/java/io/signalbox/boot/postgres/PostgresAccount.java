@@ -26,13 +26,33 @@ record PostgresAccount(int uid) {
   private static final List<Path> SETPRIV =
       List.of(Path.of("/usr/bin/setpriv"), Path.of("/bin/setpriv"));
 
+  /** The bits of CHOWN, DAC_OVERRIDE, SETGID and SETUID. */
+  private static final long CAPABILITIES = 0b1100_0011;
+
   static PostgresAccount current(Platform platform) throws IOException {
     // In a container, user 0 need not have a name.
     boolean root =
         platform.isLinux()
             ? (int) Files.getAttribute(SELF, "unix:uid") == 0
             : "root".equals(System.getProperty("user.name"));
+    if (root && platform.isLinux()) {
+      requireCapabilities(Files.readAllLines(SELF.resolve("status"), StandardCharsets.ISO_8859_1));
+    }
     return select(platform, root);
+  }
+
+  /** Fails if root cannot hand the database to another user, as in a restricted container. */
+  static void requireCapabilities(List<String> processStatus) throws IOException {
+    for (String line : processStatus) {
+      if (line.startsWith("CapEff:")
+          && (Long.parseUnsignedLong(line.replace("CapEff:", "").strip(), 16) & CAPABILITIES)
+              != CAPABILITIES) {
+        throw new IOException(
+            "PostgreSQL does not run as root, and switching to another user needs the capabilities"
+                + " CHOWN, DAC_OVERRIDE, SETGID and SETUID. Grant them, start as an ordinary user,"
+                + " or specify --db-url.");
+      }
+    }
   }
 
   static PostgresAccount select(Platform platform, boolean root) throws IOException {

@@ -37,6 +37,13 @@ class PostgresPlatformsTest {
   }
 
   @Test
+  void rootNeedsOnlyTheDefaultCapabilitiesOfAContainer() throws IOException {
+    PostgresAccount.requireCapabilities(List.of("CapInh:\t0000", "CapEff:\t00000000a80425fb"));
+    assertThatThrownBy(() -> PostgresAccount.requireCapabilities(List.of("CapEff:\t0000")))
+        .hasMessageContainingAll("SETUID", "ordinary user", "--db-url");
+  }
+
+  @Test
   void onlyLinuxSwitchesFromRootToAnotherUser() throws IOException {
     assertThat(PostgresAccount.select(Platform.LINUX_AARCH64, true).isSeparateUser()).isTrue();
     assertThat(PostgresAccount.select(Platform.MACOS_AARCH64, false).isSeparateUser()).isFalse();
