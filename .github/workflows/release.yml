@@ -65,8 +65,8 @@ jobs:
       - name: Build the image, and run the demo in it
         run: |
           docker build --file deploy/Containerfile --tag "signalbox:$PLATFORM" .
-          docker run --rm --init --network none --read-only --tmpfs /tmp:exec \
-            --entrypoint env "signalbox:$PLATFORM" -u SIGNALBOX_HTTP_HOST -u SIGNALBOX_HTTP_PORT /opt/signalbox/signalbox demo
+          docker run --rm --network none --read-only --tmpfs /tmp:exec --user 12345:12345 --cap-drop ALL \
+            --entrypoint /opt/signalbox/signalbox "signalbox:$PLATFORM" demo --approve
           docker save --output "image-$PLATFORM.tar" "signalbox:$PLATFORM"
       - uses: actions/upload-artifact@v6
         with:

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.LocalDateTime;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -34,13 +35,13 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.compressors.xz.XZCompressorInputStream;
 
-/** The program that {@code deploy/distribution/assemble} calls. */
+/** The program that {@code deploy/distribution/assemble} and the image's build call. */
 public final class PackagingTool {
   private PackagingTool() {}
 
   /**
    * Takes {@code jars SYSTEM PROCESSOR FROM TO}, {@code links SOURCES DISTRIBUTION}, {@code bill
-   * DISTRIBUTION JDK} or {@code tar BASE FOLDER ARCHIVE}.
+   * DISTRIBUTION JDK}, {@code tar BASE FOLDER ARCHIVE} or {@code compress FOLDER}.
    */
   public static void main(String[] args) throws IOException {
     switch (args[0]) {
@@ -50,8 +51,10 @@ public final class PackagingTool {
           BillOfMaterials.complete(
               Path.of(args[1]), Optional.of(args[2]).filter(it -> !it.isEmpty()).map(Path::of));
       case "tar" -> ReproducibleTar.pack(Path.of(args[1]), args[2], Path.of(args[3]));
+      case "compress" -> compressAll(Path.of(args[1]));
       default ->
-          throw new IllegalArgumentException("Use jars, links, bill or tar, not " + args[0] + ".");
+          throw new IllegalArgumentException(
+              "Use jars, links, bill, tar or compress, not " + args[0] + ".");
     }
   }
 
@@ -60,6 +63,28 @@ public final class PackagingTool {
       for (Path jar : jars) {
         new JarRepacker(platform).repack(jar, to.resolve(jar.getFileName()));
       }
+    }
+  }
+
+  /** Compresses the jars below a folder. An image loads most classes from its startup cache. */
+  private static void compressAll(Path folder) throws IOException {
+    List<Path> jars;
+    try (Stream<Path> files = Files.walk(folder)) {
+      jars = files.filter(it -> it.toString().endsWith(".jar")).toList();
+    }
+    for (Path source : jars) {
+      // This program may be running from the jar, so the file is replaced and not overwritten.
+      Path copy = Path.of(source + ".new");
+      try (var jar = new ZipFile(source.toFile());
+          var out = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(copy)))) {
+        for (ZipEntry entry : Collections.list(jar.entries())) {
+          var compressed = new ZipEntry(entry.getName());
+          compressed.setTimeLocal(entry.getTimeLocal());
+          out.putNextEntry(compressed);
+          jar.getInputStream(entry).transferTo(out);
+        }
+      }
+      Files.move(copy, source, StandardCopyOption.ATOMIC_MOVE);
     }
   }
 

@@ -63,6 +63,25 @@ class PackagingToolTest {
         .allSatisfy((name, content) -> assertThat(content).asString(UTF_8).isEqualTo(name));
   }
 
+  @Test
+  void compressingAJarShrinksItAndKeepsItsContent() throws IOException {
+    byte[] content = "class ".repeat(10_000).getBytes(UTF_8);
+    repack("linux", "x86_64", Map.of("A.class", content));
+    Path jar;
+    try (var files = Files.list(to)) {
+      jar = files.findFirst().orElseThrow();
+    }
+    assertThat(Files.size(jar)).isGreaterThan(content.length);
+
+    PackagingTool.main(new String[] {"compress", to.toString()});
+
+    assertThat(Files.size(jar)).isLessThan(content.length / 10);
+    try (var in = new ZipInputStream(Files.newInputStream(jar))) {
+      assertThat(in.getNextEntry().getName()).isEqualTo("A.class");
+      assertThat(in.readAllBytes()).isEqualTo(content);
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"aarch64, arm!", "x86_64, x64!"})
   void postgresForMacOsHasOneProcessorAndOneCopyOfEachLibrary(String processor, String code)

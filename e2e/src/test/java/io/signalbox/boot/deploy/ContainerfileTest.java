@@ -13,7 +13,7 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Executes the image's build steps in a shell, without a container engine. */
+/** Executes the checks of the image's build in a shell. {@code deploy/test-image} builds it. */
 class ContainerfileTest {
   @Test
   void theImageRefusesADistributionWithoutTheConsole(@TempDir Path home) throws Exception {
@@ -45,7 +45,7 @@ class ContainerfileTest {
     assertThat(succeeds("home=.. root='%s'; %s".formatted(root, rewrite))).isTrue();
     assertThat(Files.readAllLines(file))
         .containsSubsequence(
-            "ARG SOURCE=archive", "FROM scratch AS archive", "FROM ${SOURCE} AS build")
+            "ARG SOURCE=archive", "FROM ${BASE} AS archive", "FROM ${SOURCE:-archive} AS build")
         .doesNotContain("ARG SOURCE=checkout");
   }
 
@@ -55,7 +55,8 @@ class ContainerfileTest {
     String command =
         onlyLine("Containerfile", marker)
             .replaceFirst("^RUN ", "")
-            .replace("/opt/signalbox", "'" + home + "'");
+            .replaceAll(" && rm -rf .*", "") // This would delete the cache of the test's machine.
+            .replaceAll("/opt/signalbox|/distribution", "'" + home + "'");
     return succeeds("uname() { echo %s; }; %s".formatted(processor, command));
   }
 
