@@ -12,6 +12,14 @@ x-node: &node
   build:
     context: ..
     dockerfile: deploy/Containerfile
+  entrypoint:
+    - sh
+    - -ec
+    - |
+      : "$${SIGNALBOX_CLUSTER_DISCOVERY_SECRET:=$$(cat /keys/cluster.secret)}"
+      export SIGNALBOX_CLUSTER_DISCOVERY_SECRET
+      exec /opt/signalbox/signalbox serve "$$@"
+    - node
   command: ["--config", "/etc/signalbox/signalbox.conf"]
   restart: unless-stopped
   read_only: true
@@ -25,6 +33,7 @@ x-node: &node
   depends_on:
     postgres: { condition: service_started }
     keys: { condition: service_completed_successfully }
+    defaults: { condition: service_completed_successfully }
 
 x-environment: &environment
   SIGNALBOX_DB_URL: jdbc:postgresql://postgres:5432/signalbox
@@ -70,19 +79,59 @@ services:
       timeout: 3s
       retries: 5
 
-  # Generates the master encryption key once. All nodes share it. Back it up: content is unreadable without it.
+  # Generates the master encryption key and the secret for TLS between the nodes once. All nodes share them. Back up the
+  # master key: content is unreadable without it.
   keys:
     image: docker.io/library/postgres:18
-    network_mode: none
+    environment:
+      PGHOST: postgres
+      PGUSER: signalbox
+      PGPASSWORD: ${SIGNALBOX_DB_PASSWORD:?choose a password for the database}
     entrypoint:
       - sh
       - -ec
       - |
-        test -s /keys/content.key && exit
-        head -c 32 /dev/urandom | od -An -vtx1 | tr -d ' \n' > /keys/new
-        chmod 444 /keys/new
-        mv /keys/new /keys/content.key
+        cd /keys
+        # An installation is new if it has neither a master key nor a table.
+        if [ ! -s content.key ]; then
+          until pg_isready --quiet; do sleep 1; done
+          tables=$$(psql -At -c 'select count(*) from pg_stat_user_tables')
+          if [ "$$tables" = 0 ]; then mkdir -p -m 777 pending && touch pending/defaults; fi
+        fi
+        for file in content.key cluster.secret; do
+          test -s $$file && continue
+          head -c 32 /dev/urandom | od -An -vtx1 | tr -d ' \n' > new
+          chmod 444 new
+          mv new $$file
+        done
     volumes: ["keys:/keys"]
+    depends_on:
+      postgres: { condition: service_started }
+
+  # Turns on the safe defaults of a new installation, with a node that nothing else can reach. An existing installation
+  # keeps its defaults (docs/administration/safe-defaults.md).
+  defaults:
+    <<: *node
+    restart: "no"
+    healthcheck: { disable: true }
+    environment:
+      <<: *environment
+      SIGNALBOX_HTTP_HOST: 127.0.0.1
+      SIGNALBOX_CLUSTER_BIND_HOST: 127.0.0.1
+      SIGNALBOX_CLUSTER_HOST: 127.0.0.1
+    entrypoint:
+      - sh
+      - -ec
+      - |
+        test -e /keys/pending/defaults || exit 0
+        /opt/signalbox/signalbox server start "$$@"
+        trap '/opt/signalbox/signalbox server stop' EXIT
+        SIGNALBOX_KEY=$$SIGNALBOX_ADMIN_KEY /opt/signalbox/signalbox server defaults 0.7 --yes
+        rm /keys/pending/defaults
+      - defaults
+    volumes: ["node1:/data", "keys:/keys", *config]
+    depends_on:
+      keys: { condition: service_completed_successfully }
 
   node1:
     <<: *node

@@ -26,6 +26,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks that the process reads the settings that the deployment files set. It needs no container
@@ -68,6 +71,51 @@ class DeploymentTest {
       assertThat(node.get("volumes")).extracting(JsonNode::asText).contains("keys:/keys:ro");
       assertThat(node.get("ports").get(0).asText()).endsWith(":8080");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 0, true", "false, 12, false", "true, 0, false"})
+  void composeGeneratesMissingSecretsAndChangesOnlyTheDefaultsOfANewInstallation(
+      boolean hasKey, int tables, boolean isNew, @TempDir Path keys) throws Exception {
+    if (hasKey) {
+      Files.writeString(keys.resolve("content.key"), "earlier");
+    }
+    String database = "pg_isready() { :; }; psql() { echo %d; };".formatted(tables);
+    runEntryPoint("keys", keys, database);
+    String secret = Files.readString(keys.resolve("cluster.secret"));
+    runEntryPoint("keys", keys, database);
+
+    assertThat(secret).matches("[0-9a-f]{64}");
+    assertThat(keys.resolve("content.key"))
+        .content()
+        .matches(hasKey ? "earlier" : "[0-9a-f]{64}")
+        .isNotEqualTo(secret);
+    Path launcher = keys.resolve("signalbox");
+    Files.writeString(launcher, "#!/bin/sh\necho \"$* $SIGNALBOX_CLUSTER_DISCOVERY_SECRET\"");
+    assertThat(launcher.toFile().setExecutable(true)).isTrue();
+    assertThat(runEntryPoint("defaults", keys, "").contains("server defaults 0.7 --yes"))
+        .isEqualTo(isNew);
+    assertThat(runEntryPoint("defaults", keys, "")).isEmpty();
+    for (String node : List.of("node1", "node2", "node3")) {
+      assertThat(runEntryPoint(node, keys, ""))
+          .isEqualTo("serve --config /etc/signalbox/signalbox.conf " + secret + "\n");
+      assertThat(compose().at("/services/" + node + "/depends_on/defaults/condition").asText())
+          .isEqualTo("service_completed_successfully");
+    }
+  }
+
+  /** Runs a service's shell script, with one folder in place of the keys and the installation. */
+  private static String runEntryPoint(String name, Path folder, String functions) throws Exception {
+    JsonNode service = compose().at("/services/" + name);
+    List<String> command = new ArrayList<>();
+    service.get("entrypoint").forEach(it -> command.add(it.asText()));
+    service.path("command").forEach(it -> command.add(it.asText()));
+    String script = command.get(2).replace("$$", "$");
+    command.set(2, functions + script.replaceAll("/keys|/opt/signalbox", folder.toString()));
+    Process shell = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output = new String(shell.getInputStream().readAllBytes(), UTF_8);
+    assertThat(shell.waitFor()).as(output).isZero();
+    return output;
   }
 
   @Test
@@ -183,7 +231,11 @@ class DeploymentTest {
     Config reference = ConfigFactory.defaultReference();
     List<String> known =
         new ArrayList<>(
-            List.of("SIGNALBOX_DB_URL", "SIGNALBOX_DB_PASSWORD", "SIGNALBOX_JAVA_OPTS"));
+            List.of(
+                "SIGNALBOX_DB_URL",
+                "SIGNALBOX_DB_PASSWORD",
+                "SIGNALBOX_JAVA_OPTS",
+                "SIGNALBOX_KEY"));
     reference
         .getConfig("signalbox")
         .entrySet()
