@@ -15,7 +15,7 @@ secrets:
   # the nodes), database-url, database-user and database-password.
   name: signalbox
   # A Secret with tls.crt, tls.key and ca.crt, in the format of cert-manager. Nodes use it for mutual TLS. If empty, they
-  # derive a key from cluster-secret. An upgraded installation does so once it is finalized and all pods have stopped.
+  # derive a key from cluster-secret. An installation that ran without TLS does so once all pods have stopped.
   tls: ""
   # A Secret whose entry audit.key holds the Ed25519 private and public key, in PEM, that signs audit checkpoints.
   # docs/administration/audit.md shows how to create it. If empty, every pod generates its own key.
@@ -147,7 +147,7 @@ connectors:
     port: 7443
     annotations: {}
 
-# Creates the Role that nodes of release 0.5 need. Turn it off unless you run that release or may roll back to it.
+# This value has no effect, because nodes do not use the Kubernetes API.
 rbac:
   create: true
 serviceAccount:
@@ -164,7 +164,7 @@ networkPolicy:
   # The NetworkPolicy peers that may call the API. Include Prometheus. An empty list allows any peer.
   clients: []
   # NetworkPolicy egress rules in addition to other nodes and DNS. An empty list allows all egress. Nodes need the
-  # database, and those of release 0.5 also need the Kubernetes API server.
+  # database.
   egress: []
 
 # Custom resources for the Prometheus Operator, and a dashboard for Grafana's sidecar.

@@ -53,7 +53,7 @@ class HelmChartTest {
     List<JsonNode> objects = Manifests.read(HelmChart.render());
     assertThat(objects)
         .extracting(object -> object.path("kind").asText())
-        .contains("Deployment", "Service", "PodDisruptionBudget", "NetworkPolicy", "Role");
+        .contains("Deployment", "Service", "PodDisruptionBudget", "NetworkPolicy");
     objects.forEach(HelmChartTest::check);
   }
 
