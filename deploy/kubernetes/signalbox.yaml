@@ -58,39 +58,6 @@ metadata:
     app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
 ---
-# Source: signalbox/templates/access.yaml
-# Only nodes of release 0.5 use the Kubernetes API: they list pods, and acquire a lease in a network partition.
-apiVersion: rbac.authorization.k8s.io/v1
-kind: Role
-metadata:
-  name: signalbox
-  labels:
-    app.kubernetes.io/name: signalbox
-    app.kubernetes.io/instance: signalbox
-    app.kubernetes.io/version: "0.7.0"
-    app.kubernetes.io/managed-by: Helm
-rules:
-  - apiGroups: [""]
-    resources: [pods]
-    verbs: [get, list, watch]
-  - apiGroups: [coordination.k8s.io]
-    resources: [leases]
-    verbs: [get, create, update]
----
-# Source: signalbox/templates/access.yaml
-apiVersion: rbac.authorization.k8s.io/v1
-kind: RoleBinding
-metadata:
-  name: signalbox
-  labels:
-    app.kubernetes.io/name: signalbox
-    app.kubernetes.io/instance: signalbox
-    app.kubernetes.io/version: "0.7.0"
-    app.kubernetes.io/managed-by: Helm
-roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: signalbox }
-subjects:
-  - { kind: ServiceAccount, name: signalbox, namespace: signalbox }
----
 # Source: signalbox/templates/services.yaml
 # The Service for clients. It selects only ready nodes that serve the API.
 apiVersion: v1
@@ -215,11 +182,6 @@ spec:
             - { name: SIGNALBOX_CLUSTER_DISCOVERY_METHOD, value: kubernetes }
             - name: SIGNALBOX_CLUSTER_DISCOVERY_SECRET
               valueFrom: { secretKeyRef: { name: signalbox, key: cluster-secret } }
-            - { name: SIGNALBOX_CLUSTER_DISCOVERY_MIN_NODES, value: "2" }
-            - { name: SIGNALBOX_CLUSTER_KUBERNETES_SELECTOR, value: "app.kubernetes.io/name=signalbox,app.kubernetes.io/instance=signalbox" }
-            - { name: SIGNALBOX_CLUSTER_KUBERNETES_CONTAINER, value: signalbox }
-            - { name: SIGNALBOX_CLUSTER_KUBERNETES_LEASE, value: signalbox }
-            - { name: SIGNALBOX_CLUSTER_SPLIT_BRAIN, value: lease-majority }
             - name: SIGNALBOX_DB_URL
               valueFrom: { secretKeyRef: { name: signalbox, key: database-url } }
             - name: SIGNALBOX_DATABASE_USER
