@@ -18,7 +18,7 @@ x-node: &node
     - |
       : "$${SIGNALBOX_CLUSTER_DISCOVERY_SECRET:=$$(cat /keys/cluster.secret)}"
       export SIGNALBOX_CLUSTER_DISCOVERY_SECRET
-      exec /opt/signalbox/signalbox serve "$$@"
+      exec /opt/signalbox/signalbox server run "$$@"
     - node
   command: ["--config", "/etc/signalbox/signalbox.conf"]
   restart: unless-stopped

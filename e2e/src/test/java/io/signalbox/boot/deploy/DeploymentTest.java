@@ -97,7 +97,7 @@ class DeploymentTest {
     assertThat(runEntryPoint("defaults", keys, "")).isEmpty();
     for (String node : List.of("node1", "node2", "node3")) {
       assertThat(runEntryPoint(node, keys, ""))
-          .isEqualTo("serve --config /etc/signalbox/signalbox.conf " + secret + "\n");
+          .isEqualTo("server run --config /etc/signalbox/signalbox.conf " + secret + "\n");
       assertThat(compose().at("/services/" + node + "/depends_on/defaults/condition").asText())
           .isEqualTo("service_completed_successfully");
     }
