@@ -191,7 +191,9 @@ start_node() { # INDEX ARGUMENT...: starts the node in the background
   [ "$nodes" = 1 ] || set -- "$@" --node-index "$node"
   console=$data/logs/console-$node.log
   : >"$console"
-  rm -f "$data/node-$node.pid"
+  # The file may name a server in another container, which then refuses this one.
+  rm -f "$data/node-$node.previous"
+  [ ! -f "$data/node-$node.pid" ] || mv "$data/node-$node.pid" "$data/node-$node.previous"
   $(detacher) "$home/signalbox" _serve "$data/node-$node.pid" --port "$port" "$@" >>"$console" 2>&1 </dev/null &
   eval "process_$node=$!"
 }
@@ -205,7 +207,7 @@ await_node() { # INDEX: waits until the node is ready
     if ! kill -0 "$process" 2>/dev/null; then
       progress_end
       cat "$console" >&2
-      rm -f "$data/node-$1.pid"
+      mv "$data/node-$1.previous" "$data/node-$1.pid" 2>/dev/null || rm -f "$data/node-$1.pid"
       fail "The server exited before it was ready." "See the logs in $data/logs."
     fi
     taken=$(($(date +%s) - begun))
@@ -214,6 +216,7 @@ await_node() { # INDEX: waits until the node is ready
     [ "$taken" -lt 1 ] || progress "Starting ($taken s)"
     sleep 0.1
   done
+  rm -f "$data/node-$1.previous"
   [ "${taken:-0}" -lt 1 ] || progress_end
   grep '^warning: ' "$console" >&2 || true
   # The server writes only the location of a new key, so that the key stays out of the logs.
@@ -274,10 +277,11 @@ stop() {
       fi
       say "Stopped process $pid."
       stopped=yes
+      rm -f "$file"
     fi
-    rm -f "$file"
   done
-  [ -n "$index" ] || rm -f "$data/url"
+  # The files of a server that was not found stay, because it may run in another container.
+  [ -n "$index" ] || [ -z "$stopped" ] || rm -f "$data/url"
   await_background_cache
   [ -n "$stopped" ] || fail "No ${index:+such }server is running in $data." "If the server uses another data folder, pass it with --data DIR."
 }

@@ -130,7 +130,10 @@ final class StatusCommand extends ServerCommand {
       for (Path file : files.filter(it -> it.toString().endsWith(".pid")).sorted().toList()) {
         String text = Files.readString(file).strip();
         if (text.matches("[0-9]{1,9}")) {
-          ProcessHandle.of(Long.parseLong(text)).ifPresent(it -> pids.add(it.pid()));
+          // A zombie has no command line.
+          ProcessHandle.of(Long.parseLong(text))
+              .filter(it -> it.info().commandLine().isPresent())
+              .ifPresent(it -> pids.add(it.pid()));
         }
       }
     } catch (IOException unreadable) {

@@ -133,6 +133,20 @@ class LauncherJourney {
   }
 
   @Test
+  void aFailedStartAndStopKeepTheFilesOfAServerInAnotherContainer() throws Exception {
+    Path data = Files.createDirectories(folder.resolve("data"));
+    Path pid = Files.writeString(data.resolve("node-1.pid"), "999999999");
+    Path url = Files.writeString(data.resolve("url"), "http://127.0.0.1:7420");
+    Path config = Files.writeString(folder.resolve("bad.conf"), "signalbox.leave-notice = soon");
+
+    assertThat(launch("start", "--port", "0", "--config", config.toString()).code()).isEqualTo(1);
+    assertThat(launch("stop").text()).contains("No server is running");
+
+    assertThat(pid).hasContent("999999999");
+    assertThat(url).exists();
+  }
+
+  @Test
   @Tag("long")
   void aPortInUseIsReportedWithTheRemedy() throws Exception {
     try (var taken = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {

@@ -48,6 +48,12 @@ public final class DataFolders {
       if (!Files.isDirectory(folder)) {
         throw e;
       }
+      if (!Files.isWritable(folder)) {
+        throw new IOException(
+            "The folder %s belongs to the user %s. Run this command as that user, or as root."
+                .formatted(folder, Files.getOwner(folder).getName()),
+            e);
+      }
       Files.setPosixFilePermissions(folder, OWNER_FOLDER);
     }
     account.takeOwnership(folder);

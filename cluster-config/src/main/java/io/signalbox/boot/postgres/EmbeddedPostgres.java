@@ -155,10 +155,8 @@ public final class EmbeddedPostgres {
   /** Returns the folder's running server, or makes way for a new one. The caller holds the lock. */
   private static Optional<Postmaster> findSurvivor(PostgresLayout layout) throws IOException {
     Optional<Postmaster> named = Postmaster.read(layout.folder());
-    if (named.isEmpty()) {
-      return named;
-    }
-    return switch (named.get().probe()) {
+    // A crash of the machine can leave an empty pid file.
+    return switch (named.isPresent() ? named.get().probe() : State.GONE) {
       case READY -> named;
       case UNCONFIRMED -> throw new IOException("The running database is not ready.");
       // PostgreSQL would mistake a zombie, or any process that has the same id, for the old
@@ -226,6 +224,9 @@ public final class EmbeddedPostgres {
             + layout.settings().entrySet().stream()
                 .map(setting -> " -c " + setting.getKey() + "=" + setting.getValue())
                 .collect(Collectors.joining());
+    // PostgreSQL refuses a folder that its group can write to, as after Kubernetes' fsGroup.
+    DataFolders.createPrivate(layout.cluster(), layout.account());
+    var logs = PostgresLogReader.open(layout);
     try {
       var program = layout.program("pg_ctl");
       String timeout = "--timeout=" + TIMEOUT.toSeconds();
@@ -235,7 +236,7 @@ public final class EmbeddedPostgres {
       var account = layout.account();
       account.run(maxWait, program, "start", "--wait", timeout, data, log, "--options=" + options);
     } catch (IOException e) {
-      throw new IOException(PostgresLogReader.lastFatalError(layout).orElse(e.getMessage()), e);
+      throw new IOException(logs.lastFatalError().orElse(e.getMessage()), e);
     }
     return Postmaster.read(layout.folder())
         .orElseThrow(() -> new IOException("The database stopped immediately after it started."));

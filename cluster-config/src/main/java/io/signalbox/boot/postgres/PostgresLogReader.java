@@ -11,11 +11,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds out from the server's logs why it stopped, because pg_ctl reports only that it did. */
-final class PostgresLogReader {
+record PostgresLogReader(PostgresLayout layout, Optional<String> earlierError) {
   private static final Logger log = LoggerFactory.getLogger(PostgresLogReader.class);
 
+  /** Returns a reader that ignores what has been logged so far. */
+  static PostgresLogReader open(PostgresLayout layout) {
+    return new PostgresLogReader(layout, read(layout));
+  }
+
   /** Returns the last fatal log line and the name of its file. */
-  static Optional<String> lastFatalError(PostgresLayout layout) {
+  Optional<String> lastFatalError() {
+    return read(layout).filter(it -> !earlierError.equals(Optional.of(it)));
+  }
+
+  private static Optional<String> read(PostgresLayout layout) {
     try (Stream<Path> files = Files.list(layout.cluster().resolve("log"))) {
       Stream<Path> newest =
           files.max(Comparator.comparingLong(file -> file.toFile().lastModified())).stream();

@@ -205,6 +205,17 @@ class EmbeddedPostgresTest {
   }
 
   @Test
+  void startsWithAnEmptyPidFileInAFolderThatItsGroupCanWriteTo() throws Exception {
+    EmbeddedPostgres.start(data).close();
+    Files.createFile(data.resolve("pg/data/postmaster.pid"));
+    Files.setPosixFilePermissions(
+        data.resolve("pg/data"), PosixFilePermissions.fromString("rwxrwx---"));
+    try (RunningPostgres running = EmbeddedPostgres.start(data)) {
+      assertThat(ask(running, "select 1")).isEqualTo("1");
+    }
+  }
+
+  @Test
   void findsAServerWhoseClusterFolderIsALink() throws Exception {
     EmbeddedPostgres.start(data).close();
     Path cluster = data.resolve("pg/data");
@@ -264,6 +275,7 @@ class EmbeddedPostgresTest {
         .isInstanceOf(IOException.class)
         .hasMessageContaining("could not load /nowhere/access.conf")
         .hasMessageContaining(home.cluster().resolve("log").toString());
+    assertThat(PostgresLogReader.open(home).lastFatalError()).as("an earlier error").isEmpty();
   }
 
   @Test
