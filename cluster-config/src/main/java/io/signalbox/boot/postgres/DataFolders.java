@@ -50,7 +50,7 @@ public final class DataFolders {
       }
       if (!Files.isWritable(folder)) {
         throw new IOException(
-            "The folder %s belongs to the user %s. Run this command as that user, or as root."
+            "The folder %s belongs to the user %s. Run this command as the user that runs the gateway, or as root."
                 .formatted(folder, Files.getOwner(folder).getName()),
             e);
       }

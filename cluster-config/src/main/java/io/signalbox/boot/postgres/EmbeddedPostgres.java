@@ -47,7 +47,11 @@ public final class EmbeddedPostgres {
     try (FileChannel channel = openLock(layout);
         FileLock _ = channel.lock()) {
       if (!Files.exists(layout.cluster().resolve("PG_VERSION"))) {
-        initialise(layout);
+        try {
+          initialise(layout);
+        } catch (IOException e) {
+          throw withRemedy(e);
+        }
       }
       return startOrAdopt(layout);
     }
@@ -188,6 +192,14 @@ public final class EmbeddedPostgres {
     } catch (IOException e) {
       log.warn("The embedded database did not stop gracefully: {}", e.getMessage());
     }
+  }
+
+  /** Java calls a user without an entry in /etc/passwd "?", and initdb refuses such a user. */
+  private static IOException withRemedy(IOException failure) {
+    String remedy = " Add this user to /etc/passwd, run the container image, or specify --db-url.";
+    return "?".equals(System.getProperty("user.name"))
+        ? new IOException(failure.getMessage() + "." + remedy, failure)
+        : failure;
   }
 
   private static void initialise(PostgresLayout layout) throws IOException {
