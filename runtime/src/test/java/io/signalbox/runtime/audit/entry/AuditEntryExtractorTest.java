@@ -47,6 +47,15 @@ class AuditEntryExtractorTest {
   }
 
   @Test
+  void theEntryOfACallNamesWhoApprovedItsAccount() {
+    var event = Json.object().put("fact", "callDispatched");
+    event.putObject("actingAs").putArray("approvedBy").add("user:bob");
+
+    assertThat(AuditEntryExtractor.detail(event).at("/actingAs/approvedBy/0").asText())
+        .isEqualTo("user:bob");
+  }
+
+  @Test
   void unauditedEventsNameNoPrincipal() {
     for (Class<? extends RunEvent> quiet : AuditEntryExtractor.NEVER_AUDITED) {
       assertThat(Arrays.stream(quiet.getRecordComponents()).map(RecordComponent::getName))

@@ -23,7 +23,6 @@ import io.signalbox.protocol.run.ShownContent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
-import io.signalbox.runtime.audit.entry.AuditEntryExtractor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -191,9 +190,8 @@ class ConsentWaitTest {
     reject();
     connect(ADA, "ada").pass(Duration.ZERO);
     assertThat(sentAs()).containsExactly("ada", "ada");
-    JsonNode audited =
-        AuditEntryExtractor.detail(Json.tree(run.facts(RunEvent.CallDispatched.class).getLast()));
-    assertThat(audited.at("/actingAs/approvedBy/0").asText()).isEqualTo("user:bob");
+    JsonNode sent = Json.tree(run.facts(RunEvent.CallDispatched.class).getLast());
+    assertThat(sent.at("/actingAs/approvedBy/0").asText()).isEqualTo("user:bob");
   }
 
   @Test
