@@ -30,6 +30,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -261,7 +262,10 @@ class ActionStoreTest {
             store.firstLedger(run),
             it ->
                 it.findOwed(
-                    new ActionQuery.Owed(call, knownUntil, false), List.of(), Instant.now()))
+                    new ActionQuery.Owed(call, knownUntil, false),
+                    Set.of(),
+                    List.of(),
+                    Instant.now()))
         .toCompletableFuture()
         .join();
   }

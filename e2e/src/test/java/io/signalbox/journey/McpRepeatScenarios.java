@@ -381,6 +381,29 @@ final class McpRepeatScenarios {
     assertThat(admin.get("/v1/actions?tool=" + tool).json().path("items")).isEmpty();
   }
 
+  void repeatDecidedCalls() throws Exception {
+    define("write" + APPROVED + ", approval: {quorum: 2}");
+    decide(text(client, tool, "a"), "{decision: reject}");
+    decide(text(client, tool, "b"), "{decision: approve, arguments: {order: c}}");
+    awaitActions("state", "awaitingDecision", 1);
+    assertThat(text(client, tool, "c")).startsWith(NOT_SENT).contains("still waits");
+
+    admin.put("/v1/tools/" + tool, spec("write")).expect(200);
+    assertThat(client.call(tool, "order: a").path("isError").asBoolean()).isTrue();
+    String again = text(McpClient.open(caller), tool, "a");
+    assertThat(admin.get("/v1/approvals/" + approvalId(again)).json().toString())
+        .contains("decided-before", "earlierDecisions");
+    assertThat(effects()).isZero();
+    approve(again);
+    assertThat(text(client, tool, "a")).contains("earlier");
+    assertThat(text(McpClient.open(caller), tool, "a")).contains("R-7").doesNotContain("earlier");
+    assertThat(effects()).isEqualTo(2);
+  }
+
+  private void decide(String waiting, String vote) throws Exception {
+    admin.post("/v1/approvals/" + approvalId(waiting) + "/decisions", vote).expect(200);
+  }
+
   private void define(String riskAndMore) throws Exception {
     service.on(
         "/" + tool,
@@ -388,14 +411,14 @@ final class McpRepeatScenarios {
           mayAnswer.join();
           return Said.json(200, "{\"receipt\": \"R-7\"}");
         });
-    admin
-        .put(
-            "/v1/tools/" + tool,
-            "{kind: http, description: Pays., timeout: PT2M, config: {method: post, url: '%s/%s'}, risk: %s}"
-                .formatted(service.url(), tool, riskAndMore))
-        .expect(201);
+    admin.put("/v1/tools/" + tool, spec(riskAndMore)).expect(201);
     admin.deploy(
         tool + "-flow", "do: [{a: {call: tool, with: {tool: %s, arguments: {}}}}]".formatted(tool));
+  }
+
+  private String spec(String riskAndMore) {
+    return "{kind: http, description: Pays., timeout: PT2M, config: {method: post, url: '%s/%s'}, risk: %s}"
+        .formatted(service.url(), tool, riskAndMore);
   }
 
   private String workflow() throws Exception {
@@ -444,7 +467,7 @@ final class McpRepeatScenarios {
 
   private void approve(String waiting) throws Exception {
     String id = approvalId(waiting);
-    admin.post("/v1/approvals/" + id + "/decisions", "{decision: approve}").expect(200);
+    decide(waiting, "{decision: approve}");
     admin.completed(id.replaceFirst("-\\d+$", ""));
   }
 

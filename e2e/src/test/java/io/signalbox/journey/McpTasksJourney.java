@@ -300,6 +300,11 @@ class McpTasksJourney {
   }
 
   @Test
+  void aRejectionOrAnEditBindsTheCallersLaterSessions() throws Exception {
+    new McpRepeatScenarios(admin, outside, "bound").repeatDecidedCalls();
+  }
+
+  @Test
   void aLongCallIsATaskOfItsOwnerAlone() throws Exception {
     Client tom = admin.keyFor("user:tom", "clerk");
     McpClient client = McpClient.open(tom);

@@ -157,7 +157,8 @@ class SessionLoadOrderTest {
                               Optional.empty(),
                               Optional.empty(),
                               false,
-                              false));
+                              false,
+                              List.of()));
                   default -> throw new UnsupportedOperationException(method.getName());
                 });
   }

@@ -59,6 +59,7 @@ final class PromiseSimulationTest {
           "correction refused for an open request",
           "correction refused for a held write",
           "asked for decided-before",
+          "asked about an equal call of the conversation",
           "asked for call-approvers",
           "asked for repair:repeated-write",
           "vote refused as second-vote",

@@ -2,11 +2,13 @@ package io.signalbox.protocol.action;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.run.CallDecision;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import java.math.BigDecimal;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -75,6 +77,7 @@ public record Action(
    * @param request present if a hosted agent requested the call
    * @param sensitive whether its run has called a tool whose results are sensitive
    * @param inFlight whether its task has ended early, and its run still awaits the answer
+   * @param decisions the votes on its arguments, oldest first
    */
   public record Details(
       Action action,
@@ -82,5 +85,6 @@ public record Action(
       Optional<Outcome> outcome,
       Optional<RunEvent.ToolRequested> request,
       boolean sensitive,
-      boolean inFlight) {}
+      boolean inFlight,
+      List<CallDecision> decisions) {}
 }

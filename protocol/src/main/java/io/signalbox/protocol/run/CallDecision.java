@@ -1,6 +1,7 @@
 package io.signalbox.protocol.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
 import java.util.List;
 import java.util.Optional;
 
@@ -59,6 +60,12 @@ public record CallDecision(
   /** Returns a copy that binds all tasks of the child which replaces its run. */
   public CallDecision forSuccessor() {
     return with(1, Optional.of(""));
+  }
+
+  /** Returns a copy that is about these arguments, and that leaves none if it is an edit. */
+  public CallDecision withoutContent(JsonNode shown) {
+    Optional<JsonNode> edit = edited.map(_ -> Json.object());
+    return new CallDecision(id, path, scope, target, shown, edit, vote, approvers, sources, state);
   }
 
   private CallDecision with(long otherId, Optional<String> otherScope) {

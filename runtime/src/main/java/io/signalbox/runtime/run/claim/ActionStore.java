@@ -38,7 +38,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 
@@ -93,12 +92,24 @@ public final class ActionStore {
       """
       where tenant = ? and conversation = ? and tool = ? and report <> 'reported'
         and call > 0 and (invitation is null or %s)
-        and (report <> 'mentioned' or arguments = ? or told_in is not null or told_at > ?)
-        and (starts_with(request, ?) or (arguments = ? and not told_elsewhere))
+        and (state = 'awaitingDecision'
+          or ((report <> 'mentioned' or arguments = ? or told_in is not null or told_at > ?)
+            and (starts_with(request, ?) or (arguments = ? and not told_elsewhere))))
       order by arguments = ? desc, (identity = ?) is true desc, report = 'unreported' desc, at desc
       limit 30
       """
           .formatted(ActionTable.EFFECTIVE);
+
+  /** Calls that were withdrawn or have expired must not displace a rejection or an edit. */
+  private static final String DECIDED =
+      """
+      where tenant = ? and conversation = ? and (arguments = ? or identity = any (?))
+        and call > 0 and state is distinct from 'denied'
+        and at >= coalesce((select max(at) from action where tenant = ? and conversation = ?
+          and arguments = ? and cleared and state <> 'denied'), '-infinity')
+      order by (state = 'rejected' or cleared) is true desc, at desc limit 10
+      """;
+
   private static final String REPORTED =
       "where tenant = ? and conversation = ? and arguments = ? and (report = 'reported' or told_elsewhere) order by at desc limit 10";
 
@@ -212,7 +223,8 @@ public final class ActionStore {
     Map<String, Stored> stored = new LinkedHashMap<>();
     Set<ActionQuery> overflowed = new HashSet<>();
     var declared =
-        queries.stream().allMatch(ActionQuery.Owed.class::isInstance)
+        queries.stream()
+                .allMatch(it -> it instanceof ActionQuery.Owed || it instanceof ActionQuery.Decided)
             ? declarations.cached(tenant)
             : declarations.read(connection, tenant);
     for (ActionQuery query : queries) {
@@ -244,11 +256,14 @@ public final class ActionStore {
             .map(it -> it.row().call().run().equals(run.id()) ? it.row() : it.withClaim())
             .toList();
     storeReported(connection, tenant, rows, stored);
-    Predicate<ActionRow> isOwed =
-        row -> queries.stream().anyMatch(it -> it instanceof ActionQuery.Owed && it.matches(row));
-    List<Action> owed = rows.stream().filter(isOwed).map(ActionRow::toAction).toList();
+    List<Action> read =
+        queries.stream()
+            .flatMap(it -> it.withContent(rows))
+            .distinct()
+            .map(ActionRow::toAction)
+            .toList();
     Map<String, Action.Details> details =
-        table.withDetails(tenant, owed).stream()
+        table.withDetails(tenant, read).stream()
             .collect(Collectors.toMap(it -> it.action().id(), it -> it));
     return new Facts(key, rows, settled, overflowed, details, declared.lineage());
   }
@@ -298,6 +313,12 @@ public final class ActionStore {
             sql, tenant, it.subject(), tool, since, tenant, it.subject(), tool, since);
       }
       case ActionQuery.Owed it -> selectOwed(table, tenant, it);
+      case ActionQuery.Decided(ActionRow.Call call) -> {
+        String scope = call.conversation().orElseThrow().text();
+        String digest = call.content().arguments();
+        yield table.select(
+            DECIDED, tenant, scope, digest, call.content().aliases(), tenant, scope, digest);
+      }
     };
   }
 

@@ -3,14 +3,20 @@ package io.signalbox.runtime.run.claim;
 import io.signalbox.engine.run.action.ActionRow;
 import io.signalbox.engine.run.action.ActionRow.Report;
 import io.signalbox.engine.run.action.McpReceipt;
+import io.signalbox.engine.run.state.ApprovalEventApplier;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.action.ActionNews;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.ActionScope;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.CallDecision;
 import io.signalbox.protocol.run.CallState;
+import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.run.CallTimeline;
+import io.signalbox.protocol.run.CallWait;
 import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -371,7 +377,44 @@ public final class ActionTable {
         call.outcome(),
         call.first(RunEvent.ToolRequested.class).filter(_ -> !action.agent().isEmpty()),
         sensitive,
-        call.isAbandonedInFlight());
+        call.isAbandonedInFlight(),
+        decisionsOn(call));
+  }
+
+  /** Their id is 0, because no task execution of the run that reads them has made the call. */
+  private static List<CallDecision> decisionsOn(CallTimeline.Call call) {
+    List<CallDecision> decisions = new ArrayList<>();
+    Optional<ApprovalView> open = Optional.empty();
+    for (var recorded : call.all(RunEvent.class).toList()) {
+      if (recorded.event() instanceof RunEvent.ApprovalRequested it && it.keptVoters().isEmpty()) {
+        open =
+            Optional.of(ApprovalEventApplier.requested(it, "", recorded.at()))
+                .filter(
+                    _ ->
+                        it.tool().isPresent()
+                            && CallWait.of(it).flatMap(CallWait::result).isEmpty());
+        continue;
+      }
+      if (recorded.event() instanceof RunEvent.ApprovalDecided it && open.isPresent()) {
+        ApprovalView shown = open.get();
+        decisions.add(
+            new CallDecision(
+                0,
+                "",
+                Optional.empty(),
+                CallSummary.targetOf(shown.tool().orElseThrow()),
+                shown.arguments().orElseGet(Json::object),
+                it.arguments(),
+                it.vote(),
+                shown.approvers(),
+                CallWait.approverSources(shown),
+                CallState.AWAITING_DECISION.after(it)));
+      }
+      if (recorded.event() instanceof RunEvent.OfApproval event) {
+        open = open.map(it -> ApprovalEventApplier.apply(it, event));
+      }
+    }
+    return decisions;
   }
 
   /** Stores the claims of the batch that is to become this journal row. */

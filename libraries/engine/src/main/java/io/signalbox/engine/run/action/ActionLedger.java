@@ -9,6 +9,7 @@ import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.action.ActionNews;
+import io.signalbox.protocol.run.CallDecision;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -55,7 +56,7 @@ public final class ActionLedger {
    * @param settled the totals of the successful actions that are not among the rows
    * @param overflowed the queries that have more open actions than are read, or whose identity has
    *     outlived its action
-   * @param details the content of the actions that a call is owed, by id
+   * @param details the content of the actions that the queries read, by id
    */
   public record Facts(
       String key,
@@ -229,12 +230,18 @@ public final class ActionLedger {
       List<RunEvent> events,
       Instant now,
       Optional<Instant> waitsSince) {
+    return others(query, call, events, now)
+        .filter(it -> it.mayTakeEffect() && query.matches(it))
+        .filter(it -> waitsSince.filter(since -> waitsBehind(it, call, since)).isEmpty());
+  }
+
+  /** Notes the query, and returns the current rows of all other calls. */
+  private Stream<ActionRow> others(
+      ActionQuery query, ActionRow.Call call, List<RunEvent> events, Instant now) {
     queries.add(query);
     return rows.values().stream()
         .filter(it -> !it.call().id().equals(call.id()))
-        .map(it -> after(it, events, now))
-        .filter(it -> it.mayTakeEffect() && query.matches(it))
-        .filter(it -> waitsSince.filter(since -> waitsBehind(it, call, since)).isEmpty());
+        .map(it -> after(it, events, now));
   }
 
   /** Times are compared in milliseconds, because the journal and the table round differently. */
@@ -245,16 +252,51 @@ public final class ActionLedger {
     return !row.progress().cleared() && (later > 0 || (later == 0 && isLaterInBatch));
   }
 
-  /** Returns the actions with which a new call must be answered, those that it repeats first. */
-  public List<ActionRow> findOwed(ActionQuery.Owed query, List<RunEvent> events, Instant now) {
+  /**
+   * Returns the actions with which a new call must be answered, those that it repeats first. An
+   * action also equals a call that has the arguments which an approver gave it.
+   *
+   * @param twins the ids of this run's actions that were edited to the call's arguments
+   */
+  public List<ActionRow> findOwed(
+      ActionQuery.Owed query, Set<String> twins, List<RunEvent> events, Instant now) {
     ActionRow.Call call = query.call();
-    return find(query, call, events, now, Optional.empty())
+    String wanted = call.content().arguments();
+    List<ActionRow> others = others(query, call, events, now).toList();
+    Set<String> equal = new HashSet<>(twins);
+    query
+        .withContent(others)
+        .flatMap(this::detailsOf)
+        .filter(it -> facts.digest(call.tool(), it.arguments()).equals(wanted))
+        .forEach(it -> equal.add(it.action().id()));
+    return others.stream()
+        .map(
+            it ->
+                equal.contains(it.call().id())
+                    ? new ActionRow(it.call().withArguments(wanted), it.progress(), it.delivery())
+                    : it)
+        .filter(query::matches)
         .filter(
             it ->
-                it.delivery().report() != Report.PENDING || !it.requester().equals(call.request()))
+                it.delivery().report() != Report.PENDING
+                    || !it.requester().equals(call.request())
+                    || twins.contains(it.call().id()))
         .sorted(Comparator.comparing(it -> !query.isEqual(it)))
         .limit(MAX_OWED)
         .toList();
+  }
+
+  /** Returns the votes on the actions of other runs that may bind the query's call. */
+  public Stream<CallDecision> findVotes(
+      ActionQuery.Decided query, List<RunEvent> events, Instant now) {
+    return query
+        .withContent(others(query, query.call(), events, now).toList())
+        .flatMap(this::detailsOf)
+        .flatMap(it -> it.decisions().stream());
+  }
+
+  private Stream<Action.Details> detailsOf(ActionRow row) {
+    return Stream.ofNullable(facts.details().get(row.call().id()));
   }
 
   /**
@@ -287,7 +329,9 @@ public final class ActionLedger {
 
   /** Returns the number of its claims or of its queries, whichever is larger. */
   public int size() {
-    return Math.max(claimed.size(), queries.size());
+    // The query for a call's votes takes the same lock as that for what it is owed.
+    long votes = queries.stream().filter(ActionQuery.Decided.class::isInstance).count();
+    return (int) Math.max(claimed.size(), Math.max(votes, queries.size() - votes));
   }
 
   public Set<ActionQuery> queries() {

@@ -3,9 +3,13 @@ package io.signalbox.engine.run.action;
 import io.signalbox.engine.policy.condition.ActionHistory;
 import io.signalbox.protocol.mcp.McpRunIds;
 import io.signalbox.protocol.run.ActionScope;
+import io.signalbox.protocol.run.CallState;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A set of earlier actions on which a decision depends. */
 public sealed interface ActionQuery {
@@ -18,6 +22,54 @@ public sealed interface ActionQuery {
   }
 
   boolean matches(ActionRow row);
+
+  /** Returns those of the rows whose content the decision reads from their journals. */
+  default Stream<ActionRow> withContent(List<ActionRow> rows) {
+    return Stream.empty();
+  }
+
+  /** The actions of a call's conversation that have its requested arguments or its identity. */
+  record Decided(ActionRow.Call call) implements ActionQuery {
+    @Override
+    public String lock() {
+      return new Owed(call).lock();
+    }
+
+    @Override
+    public boolean matches(ActionRow row) {
+      return !row.isRequest()
+          && !row.call().id().equals(call.id())
+          && row.call().conversation().equals(call.conversation())
+          && row.progress().state().filter(it -> it != CallState.DENIED).isPresent()
+          && (isEqual(row)
+              || row.call()
+                  .content()
+                  .identity()
+                  .filter(call.content().aliases()::contains)
+                  .isPresent());
+    }
+
+    private boolean isEqual(ActionRow row) {
+      return row.call().content().arguments().equals(call.content().arguments());
+    }
+
+    /**
+     * An equal call that was released has passed all votes before it, so only its own and later
+     * ones count. The run knows the votes on its own calls.
+     */
+    @Override
+    public Stream<ActionRow> withContent(List<ActionRow> rows) {
+      Instant since =
+          rows.stream()
+              .filter(it -> matches(it) && isEqual(it) && it.progress().cleared())
+              .map(it -> it.progress().at())
+              .max(Comparator.naturalOrder())
+              .orElse(Instant.MIN);
+      return rows.stream()
+          .filter(it -> matches(it) && !it.progress().at().isBefore(since))
+          .filter(it -> !it.call().run().equals(call.run()));
+    }
+  }
 
   /** The actions with one of these keyed digests of their tool and identity. */
   record Identity(List<String> digests) implements ActionQuery {
@@ -93,6 +145,17 @@ public sealed interface ActionQuery {
     @Override
     public boolean matches(ActionRow row) {
       return row.mayTakeEffect() && isOwed(row);
+    }
+
+    /** An approver may have edited a waiting action, so that it equals the call. */
+    @Override
+    public Stream<ActionRow> withContent(List<ActionRow> rows) {
+      Predicate<ActionRow> mayBeEdited =
+          it ->
+              concerns(it)
+                  && !it.call().run().equals(call.run())
+                  && it.progress().state().equals(Optional.of(CallState.AWAITING_DECISION));
+      return rows.stream().filter(mayBeEdited.or(this::matches));
     }
 
     /** Returns whether the call may repeat the row's, whose outcome its caller has not learned. */

@@ -44,7 +44,8 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
       return run + "-" + number;
     }
 
-    Call withArguments(String digest) {
+    /** Returns a copy with another digest of its arguments. */
+    public Call withArguments(String digest) {
       Content other = content.withArguments(digest);
       return new Call(run, number, tool, agent, owner, request, conversation, delegates, other);
     }

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -32,10 +33,15 @@ import org.pcollections.TreePMap;
  * @param calls by the path of their task, which is the same in every attempt and differs between
  *     the iterations of a loop
  * @param decisions oldest first
+ * @param binding the rejections and edits of calls and the later votes on their targets, oldest
+ *     first. They outlast their tasks, because they bind equal calls anywhere in the run.
  */
 public record AttemptHistory(
-    NavigableMap<String, List<CallRecord>> calls, List<CallDecision> decisions) {
-  private static final AttemptHistory EMPTY = new AttemptHistory(TreePMap.empty(), List.of());
+    NavigableMap<String, List<CallRecord>> calls,
+    List<CallDecision> decisions,
+    List<CallDecision> binding) {
+  private static final AttemptHistory EMPTY =
+      new AttemptHistory(TreePMap.empty(), List.of(), List.of());
 
   /** Beyond this number of tasks, the calls of further completed tasks are not kept. */
   private static final int MAX_TASKS = 500;
@@ -46,8 +52,12 @@ public record AttemptHistory(
   /** Only this many rejections of approval tasks outlast their tasks. */
   private static final int MAX_REJECTIONS = 20;
 
+  /** Beyond this number of binding votes, approvals are dropped first, and then the oldest. */
+  private static final int MAX_BINDING = 200;
+
   public AttemptHistory {
     calls = calls instanceof TreePMap ? calls : TreePMap.from(calls);
+    binding = Objects.requireNonNullElse(binding, List.of());
   }
 
   public static AttemptHistory of(RunState state) {
@@ -174,7 +184,8 @@ public record AttemptHistory(
       // A fork with another input starts a new task. No fork replaces a child of its source.
       case RunEvent.RunForked it ->
           (it.value().isPresent()
-                  ? new AttemptHistory(history.without("", CallRecord::hasRequest).calls, List.of())
+                  ? new AttemptHistory(
+                      history.without("", CallRecord::hasRequest).calls, List.of(), List.of())
                   : history.without("", CallRecord::isChildren).retried("", CallDecision::path))
               .storeIn(after);
       default -> after; // No other event ends, restarts or continues the call of a task.
@@ -202,7 +213,7 @@ public record AttemptHistory(
                 HoldReason.of(approval) == HoldReason.Review.REPAIR
                     ? repeat.target()
                     : CallSummary.APPROVAL);
-    if (execution.work().holdsResult() || isInJob(state, execution)) {
+    if (execution.work().holdsResult()) {
       return this;
     }
     var decision =
@@ -217,9 +228,23 @@ public record AttemptHistory(
             approval.approvers(),
             CallApprovals.sourcesOf(execution, approval),
             CallState.AWAITING_DECISION.after(event));
-    return decision.objects() || decisions.stream().anyMatch(it -> it.target().equals(target))
-        ? new AttemptHistory(calls, Stream.concat(decisions.stream(), Stream.of(decision)).toList())
-        : this;
+    List<CallDecision> bound = approval.tool().isPresent() ? keep(binding, decision) : binding;
+    return new AttemptHistory(
+        calls, isInJob(state, execution) ? decisions : keep(decisions, decision), limit(bound));
+  }
+
+  private static List<CallDecision> keep(List<CallDecision> votes, CallDecision next) {
+    return next.objects() || votes.stream().anyMatch(it -> it.target().equals(next.target()))
+        ? Stream.concat(votes.stream(), Stream.of(next)).toList()
+        : votes;
+  }
+
+  private static List<CallDecision> limit(List<CallDecision> votes) {
+    List<CallDecision> kept = new ArrayList<>(votes);
+    if (kept.size() > MAX_BINDING) {
+      kept.remove(kept.stream().filter(it -> !it.objects()).findFirst().orElse(kept.getFirst()));
+    }
+    return List.copyOf(kept);
   }
 
   /**
@@ -265,7 +290,7 @@ public record AttemptHistory(
                     List.of(it.id(), it.path(), it.vote()),
                     it,
                     (old, _) -> old.within(it.scope().orElse(it.path()))));
-    return new AttemptHistory(next.calls, List.copyOf(merged.values()));
+    return new AttemptHistory(next.calls, List.copyOf(merged.values()), binding);
   }
 
   /** A try starts its children afresh, except those that hold the work of agents. */
@@ -282,7 +307,8 @@ public record AttemptHistory(
         update(path, all -> all.map(it -> it.withRetried(true))).calls,
         decisions.stream()
             .map(it -> it.path().startsWith(path) ? it.within(scope.apply(it)) : it)
-            .toList());
+            .toList(),
+        binding);
   }
 
   /**
@@ -313,7 +339,8 @@ public record AttemptHistory(
         decisions.stream()
             .filter(it -> keepsVotes || !ends.test(it) || shown.contains(it))
             .map(it -> ends.test(it) ? it.withoutScope() : it)
-            .toList());
+            .toList(),
+        binding);
   }
 
   /** Children without agents are counted apart, so that they displace no agent's write. */
@@ -543,7 +570,7 @@ public record AttemptHistory(
     var tasks = (TreePMap<String, List<CallRecord>>) calls;
     List<CallRecord> task = records.toList();
     return new AttemptHistory(
-        task.isEmpty() ? tasks.minus(path) : tasks.plus(path, task), decisions);
+        task.isEmpty() ? tasks.minus(path) : tasks.plus(path, task), decisions, binding);
   }
 
   RunState storeIn(RunState state) {

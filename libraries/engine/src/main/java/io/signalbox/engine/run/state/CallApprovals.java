@@ -88,6 +88,15 @@ public record CallApprovals(
     return rules.keySet().stream().sorted().toList();
   }
 
+  /**
+   * Returns whether an approver has approved these arguments. A grant or a confirmation has not.
+   */
+  public boolean hasApprover() {
+    return cleared.isPresent()
+        || rules.values().stream().anyMatch(it -> !it.isEmpty())
+        || tallies.values().stream().anyMatch(it -> !it.equals(Tally.ONE));
+  }
+
   /** Returns the rules from which the execution's request has its approvers. */
   public static List<String> sourcesOf(TaskExecution execution, ApprovalView approval) {
     return HoldReason.of(approval) == HoldReason.Review.GUARDRAIL

@@ -48,7 +48,8 @@ class ActionLedgerTest {
             "key", List.of(earlier), Map.of(), Set.of(), Map.of(), ActionLineage.NONE);
     ActionLedger ledger = new ActionLedger("second", facts);
     ActionRow.Call next = call("second", earlier.call().conversation().orElseThrow(), arguments);
-    List<ActionRow> owed = ledger.findOwed(new ActionQuery.Owed(next), List.of(), Instant.EPOCH);
+    List<ActionRow> owed =
+        ledger.findOwed(new ActionQuery.Owed(next), Set.of(), List.of(), Instant.EPOCH);
     ledger.answer(next, owed, false);
     return owed.stream()
         .findFirst()
@@ -68,6 +69,24 @@ class ActionLedgerTest {
     assertThat(answer(cancelled, "paris.")).contains(Report.MENTIONED);
     assertThat(answer(mentioned, "paris.")).isEmpty();
     assertThat(answer(mentioned, "paris")).contains(Report.REPORTED);
+  }
+
+  @Test
+  void aRunIsOwedItsOwnWaitingCallOnlyIfThatWasEditedToTheNewArguments() {
+    ActionRow waiting =
+        earlier(CHAT, CallState.AWAITING_DECISION, Report.PENDING, RunStatus.WAITING);
+    var facts =
+        new ActionLedger.Facts(
+            "key", List.of(waiting), Map.of(), Set.of(), Map.of(), ActionLineage.NONE);
+    var content = new ActionRow.Content("rome", Optional.empty(), Optional.empty());
+    var twin =
+        new ActionQuery.Owed(
+            new ActionRow.Call(
+                "first", 3, "pay", "", ANN, "first", Optional.of(CHAT), List.of(), content));
+    var ledger = new ActionLedger("first", facts);
+
+    assertThat(ledger.findOwed(twin, Set.of(), List.of(), Instant.EPOCH)).isEmpty();
+    assertThat(ledger.findOwed(twin, Set.of("first-2"), List.of(), Instant.EPOCH)).hasSize(1);
   }
 
   @Test
@@ -155,7 +174,7 @@ class ActionLedgerTest {
 
     ledger.claim(call("first", MCP, ""), Instant.EPOCH);
 
-    assertThat(ledger.findOwed(repeat, List.of(), Instant.EPOCH)).hasSize(1);
+    assertThat(ledger.findOwed(repeat, Set.of(), List.of(), Instant.EPOCH)).hasSize(1);
     assertThat(ledger.claims()).map(it -> it.call().content().arguments()).containsExactly("");
   }
 

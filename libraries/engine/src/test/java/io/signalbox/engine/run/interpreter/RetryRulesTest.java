@@ -283,12 +283,14 @@ class RetryRulesTest {
   }
 
   @Test
-  void aDecisionBindsNoLaterItem() {
+  void anEqualLaterItemAsksInsteadOfTakingAnEdit() {
     start("- all: {for: {in: '[1, 2]'}, do: [" + PAY + "]}");
     edit(50);
     refuse();
     retryWithoutRule();
     answer("{}");
+    assertThat(amounts()).containsExactly(50, 50);
+    decide("approve");
     assertThat(amounts()).containsExactly(50, 50, 500);
   }
 

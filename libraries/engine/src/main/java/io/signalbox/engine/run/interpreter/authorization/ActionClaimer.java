@@ -23,18 +23,22 @@ import io.signalbox.engine.run.state.RunStartInfo;
 import io.signalbox.engine.run.state.RunState;
 import io.signalbox.engine.run.state.TaskExecution;
 import io.signalbox.engine.run.state.TaskState;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.job.CallerAction;
+import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.run.ActionScope;
+import io.signalbox.protocol.run.CallDecision;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
@@ -43,6 +47,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -223,6 +228,12 @@ public record ActionClaimer(DecisionContext context) {
 
   private ActionRow.Call call(
       long number, TaskExecution parent, String agent, ToolDefinition tool, JsonNode arguments) {
+    ActionRow.Call call = newCall(number, parent, agent, tool, arguments);
+    return isWaiting(number) ? call.withArguments("") : call;
+  }
+
+  private ActionRow.Call newCall(
+      long number, TaskExecution parent, String agent, ToolDefinition tool, JsonNode arguments) {
     RunState state = context.state();
     String name = tool.name();
     ToolDefinition identified = tool;
@@ -246,7 +257,35 @@ public record ActionClaimer(DecisionContext context) {
         Stream.iterate(parent, it -> it.asked().isPresent(), it -> state.get(it.parent()))
             .map(TaskExecution::id)
             .toList(),
-        isWaiting(number) ? content.withArguments("") : content);
+        content);
+  }
+
+  /**
+   * Returns the votes on the equal actions that other runs of the call's conversation have made.
+   */
+  Stream<CallDecision> findVotes(TaskExecution execution, ToolDefinition tool, JsonNode arguments) {
+    TaskExecution parent = context.state().get(execution.parent());
+    if (context.isReplay()
+        || !isAction(tool)
+        || tool.kind().equals(LocalToolCall.KIND)
+        || TaskCall.isName(tool.name())
+        || ActionScopes.of(context.run(), context.state(), parent).isEmpty()) {
+      return Stream.empty();
+    }
+    ActionRow.Call call = newCall(execution.id(), parent, "", tool, arguments);
+    // The journals of other runs hold large values by reference, which this run cannot compare.
+    return context
+        .actions()
+        .findVotes(new ActionQuery.Decided(call), context.events(), context.now())
+        .map(
+            it ->
+                !it.objects() || (isInline(it.arguments()) && isInline(it.finalArguments()))
+                    ? it
+                    : it.withoutContent(arguments));
+  }
+
+  private static boolean isInline(JsonNode value) {
+    return BlobExternalizer.findReferences(value).isEmpty();
   }
 
   /**
@@ -274,7 +313,10 @@ public record ActionClaimer(DecisionContext context) {
     var query =
         new ActionQuery.Owed(call, findKnownUntil(call, parent, arguments), isLateMcpCall(call));
     List<ActionRow> owed =
-        context.actions().findOwed(query, context.events(), context.now()).stream()
+        context
+            .actions()
+            .findOwed(query, findEditedTo(arguments), context.events(), context.now())
+            .stream()
             .filter(it -> !(isRetried && it.call().request().equals(call.request())))
             .filter(
                 it ->
@@ -305,6 +347,21 @@ public record ActionClaimer(DecisionContext context) {
             Optional.empty()));
 
     return new RepeatCheck.Answered(notice(query, owed));
+  }
+
+  /**
+   * Returns the ids of the run's calls that wait for more votes after an edit to these arguments.
+   */
+  private Set<String> findEditedTo(JsonNode arguments) {
+    return AttemptHistory.of(context.state()).binding().stream()
+        .flatMap(it -> Stream.ofNullable(context.state().live().get(it.id())))
+        .filter(it -> it.work() instanceof TaskState.Approving)
+        .filter(
+            it ->
+                it.asked().flatMap(TaskExecution.ToolCallOrigin::edited).stream()
+                    .anyMatch(edit -> Json.isSameValue(edit, arguments)))
+        .map(context::keyOf)
+        .collect(Collectors.toSet());
   }
 
   /**
@@ -417,7 +474,7 @@ public record ActionClaimer(DecisionContext context) {
   }
 
   private static String excerpt(JsonNode value) {
-    if (!BlobExternalizer.findReferences(value).isEmpty()) {
+    if (!isInline(value)) {
       return "(too large to show)";
     }
     String text = value.toString();

@@ -87,7 +87,22 @@ final class LocalCallAuthorizer {
   LocalReply.Entry decide(Candidate candidate, Optional<Long> hold) {
     return hold.isEmpty() && isDecidedElsewhere(candidate.call())
         ? allow(candidate, LocalCallDecision.GATEWAY_RULE)
-        : apply(candidate, hold, evaluateForReply(candidate));
+        : apply(
+            candidate,
+            hold,
+            hold.isEmpty() ? evaluateUnheld(candidate) : evaluateForReply(candidate));
+  }
+
+  /** A job remembers rejections and edits. The gate applies them to the call of an action. */
+  private PolicyDecision evaluateUnheld(Candidate candidate) {
+    PolicyDecision decision = evaluateForReply(candidate);
+    var votes = new BindingVotes(context, modelCall, toolOf(candidate.call()), Json::isSameValue);
+    return isAction(candidate.call())
+        ? decision
+        : votes
+            .findOverruled(candidate.call().arguments())
+            .map(it -> votes.ask(decision, it))
+            .orElse(decision);
   }
 
   /** An action that a guardrail has held gets its other approvals when it is requested. */

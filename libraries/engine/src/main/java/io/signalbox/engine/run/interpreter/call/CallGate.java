@@ -282,7 +282,7 @@ public record CallGate(
     List<RequireApproval> first = conditions.select(due);
     String agent = judge.policies().agent(execution);
     ObjectNode details =
-        EarlierDecisions.of(context, execution, tool).describe(judgement.arguments());
+        EarlierDecisions.of(context, execution, tool).describe(tool, judgement.arguments());
     facts.ifPresent(it -> details.set(ApprovalView.FACTS_FIELD, it));
     StandingGrantMatcher.finder(context)
         .findOutdated(agent, tool, judgement.arguments())

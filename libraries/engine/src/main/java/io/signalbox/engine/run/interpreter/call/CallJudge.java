@@ -127,6 +127,7 @@ public record CallJudge(DecisionContext context, ToolCallAuthorizer policies) {
     if (refusal.isEmpty()
         && !context.rules().hasSafeDefaults()
         && context.rules().accessRules().policies().all().isEmpty()
+        && AttemptHistory.of(context.state()).binding().isEmpty()
         && AttemptHistory.of(context.state()).decisions().isEmpty()) {
       return Optional.empty();
     }

@@ -2,13 +2,9 @@ package io.signalbox.engine.run.interpreter.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.engine.policy.PolicyCheckResult;
 import io.signalbox.engine.policy.PolicyDecision;
-import io.signalbox.engine.policy.SteeredCallConfirmation;
-import io.signalbox.engine.run.interpreter.authorization.CurrentConditions;
-import io.signalbox.engine.run.interpreter.authorization.DeclaredApproval;
+import io.signalbox.engine.run.interpreter.authorization.BindingVotes;
 import io.signalbox.engine.run.interpreter.decision.DecisionContext;
-import io.signalbox.engine.run.retry.RetryRule;
 import io.signalbox.engine.run.retry.RetryStep;
 import io.signalbox.engine.run.state.AttemptHistory;
 import io.signalbox.engine.run.state.TaskExecution;
@@ -23,6 +19,7 @@ import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallSummary;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -30,10 +27,10 @@ import java.util.stream.Stream;
 
 /**
  * Applies what people decided in earlier attempts to a call. An edit replaces the arguments that it
- * was made for, and only a new approval overrules a rejection or an edit.
+ * was made for, and only a new approval overrules a rejection or an edit. {@link BindingVotes} adds
+ * the votes from outside the retried work.
  */
 public record EarlierDecisions(RepeatMatcher matcher) {
-  private static final String RULE = "decided-before";
   private static final int MAX_SHOWN = 20;
 
   static EarlierDecisions of(
@@ -67,35 +64,29 @@ public record EarlierDecisions(RepeatMatcher matcher) {
   static CallJudge.Judgement applyTo(
       CallJudge.Judgement judgement, DecisionContext context, TaskExecution execution) {
     PolicyDecision decision = judgement.decision();
-    Optional<CallDecision> overruled =
-        decision
-            .permittedTool()
-            .flatMap(it -> of(context, execution, it).findOverruled(judgement.arguments()));
-    if (overruled.isEmpty()) {
+    JsonNode arguments = judgement.arguments();
+    if (decision.permittedTool().isEmpty()) {
       return judgement;
     }
-    var due = decision.approvals();
-    // The call's own approval always asks a person, whereas a standing grant can answer others.
-    if (due.stream().anyMatch(it -> it.rule().equals(DeclaredApproval.RULE))) {
-      return judgement;
-    }
-    // The approvers whom the present rules ask take the place of the earlier ones.
-    Optional<PolicyCheckResult.RequireApproval> present =
-        due.stream().filter(it -> SteeredCallConfirmation.ruleOf(it).isEmpty()).findFirst();
-    List<String> sources = present.map(it -> List.of(it.rule())).orElse(overruled.get().sources());
-    List<String> approvers =
-        new CurrentConditions(context, execution, decision.permittedTool())
-            .approversOfAny(sources)
-            .or(() -> present.map(it -> it.approvers()))
-            .orElse(overruled.get().approvers());
-    var ask =
-        PolicyCheckResult.RequireApproval.following(
-            sources,
-            RULE,
-            approvers,
-            "a person rejected or edited this call in an earlier attempt");
-    return new CallJudge.Judgement(
-        decision.requiring(List.of(), List.of(ask)), judgement.arguments(), judgement.granted());
+    ToolDefinition tool = decision.permittedTool().get();
+    EarlierDecisions earlier = of(context, execution, tool);
+    BindingVotes binding = earlier.binding(tool);
+    return earlier
+        .findOverruled(arguments)
+        // A retry has judged the votes of its own task, and has allowed for later timestamps.
+        .or(() -> binding.findOverruled(arguments).filter(it -> !has(earlier.about(arguments), it)))
+        .map(
+            it ->
+                new CallJudge.Judgement(binding.ask(decision, it), arguments, judgement.granted()))
+        .orElse(judgement);
+  }
+
+  private BindingVotes binding(ToolDefinition tool) {
+    return new BindingVotes(matcher.context(), matcher.execution(), tool, matcher::isSame);
+  }
+
+  private static boolean has(List<CallDecision> votes, CallDecision other) {
+    return votes.stream().anyMatch(it -> it.vote().equals(other.vote()));
   }
 
   private Optional<CallDecision> findOverruled(JsonNode arguments) {
@@ -111,14 +102,28 @@ public record EarlierDecisions(RepeatMatcher matcher) {
   }
 
   private RetryStep stepAfter(CallDecision last, JsonNode arguments) {
-    RetryRule rule = last.permits() ? RetryRule.EDITED : RetryRule.REJECTED;
-    return rule.stepFor(matcher.isSameSince(last.id(), last.finalArguments(), arguments));
+    return BindingVotes.stepAfter(
+        last, matcher.isSameSince(last.id(), last.finalArguments(), arguments));
   }
 
   /** Returns the details with which an approval shows the earlier votes. */
   ObjectNode describe(JsonNode arguments) {
+    return describe(about(arguments));
+  }
+
+  /** Also shows the votes on equal calls elsewhere in the run. */
+  ObjectNode describe(ToolDefinition tool, JsonNode arguments) {
+    List<CallDecision> ofTask = about(arguments);
+    Stream<CallDecision> others =
+        binding(tool).inRun(arguments).stream().filter(it -> !has(ofTask, it));
+    return describe(
+        Stream.concat(others, ofTask.stream())
+            .sorted(Comparator.comparing(it -> it.vote().at()))
+            .toList());
+  }
+
+  private static ObjectNode describe(List<CallDecision> votes) {
     ObjectNode details = Json.object();
-    List<CallDecision> votes = about(arguments);
     for (CallDecision it : votes.subList(Math.max(0, votes.size() - MAX_SHOWN), votes.size())) {
       ObjectNode vote = (ObjectNode) Json.tree(it.vote());
       details.withArrayProperty(ApprovalView.EARLIER_DECISIONS_FIELD).add(vote);
