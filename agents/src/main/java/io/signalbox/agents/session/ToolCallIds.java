@@ -1,7 +1,7 @@
 package io.signalbox.agents.session;
 
-import com.google.common.base.Strings;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.ReplyPosition;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,11 +31,7 @@ final class ToolCallIds {
   }
 
   static String of(int modelCall, int index) {
-    return "m" + pad(modelCall, 4) + "t" + pad(index, 3);
-  }
-
-  private static String pad(int number, int digits) {
-    return Strings.padStart(Integer.toString(number), digits, '0');
+    return new ReplyPosition(modelCall, index).callId();
   }
 
   /** Returns the position of the call within its model response, starting at 1. */

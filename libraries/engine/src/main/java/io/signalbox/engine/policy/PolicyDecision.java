@@ -102,5 +102,13 @@ public sealed interface PolicyDecision {
     public Refused(String rule, String reason) {
       this(rule, reason, List.of());
     }
+
+    /** Returns the refusal of a write that follows a rejected call of this tool in its reply. */
+    public static Refused afterRejectionOf(String tool) {
+      return new Refused(
+          "earlier-write-rejected",
+          "the call was not made, because the earlier call of %s in the same reply was rejected; make it again only if it is still wanted without that one"
+              .formatted(tool));
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.signalbox.engine.run.interpreter;
 
+import static io.signalbox.engine.run.interpreter.LocalCallScenario.bash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.engine.run.interpreter.decision.RunInput;
@@ -8,6 +9,7 @@ import io.signalbox.engine.run.state.RunViews;
 import io.signalbox.engine.run.state.RunWaits;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.ReplyPosition;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.job.JobRequest;
@@ -23,10 +25,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The writes of one reply are sent in the model's order, and everything else stays parallel. */
 class WriteOrderTest {
   private static final String MESSAGE = "r1-2";
+  private static final String REJECTED = "earlier-write-rejected";
 
   private RunSimulator run =
       start(RunSimulator.of("- ask: {call: agent, with: {agent: clerk, message: Go}}"));
@@ -57,10 +62,50 @@ class WriteOrderTest {
   }
 
   @Test
-  void aRejectionGivesTheNextWriteItsTurn() {
-    request("refund", "items");
+  void aRejectionReturnsTheLaterWritesOfItsReplyUnsent() {
+    request("refund", "items", "look");
     decide("refund", "reject");
-    assertThat(sent()).containsExactly("items");
+    request("address");
+    assertThat(sent()).containsExactly("look");
+    assertThat(refusingRules()).containsExactly("tool-approvers", REJECTED, REJECTED);
+
+    request("items", new ReplyPosition(2, 9).callId(), Optional.empty());
+    assertThat(sent()).endsWith("items");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLaterWriteThatAPersonApprovesIsSentAfterARejection(boolean isApprovedFirst) {
+    request("refund", "close");
+    decide(isApprovedFirst ? "close" : "refund", isApprovedFirst ? "approve" : "reject");
+    decide(isApprovedFirst ? "refund" : "close", isApprovedFirst ? "reject" : "approve");
+    assertThat(sent()).containsExactly("close");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aJobReturnsTheWritesAfterARejectedOneWheneverTheyAreRequested(boolean isQueued) {
+    openJobWithReply("refund", "items", "look");
+    requestInJob(isQueued ? new String[] {"refund", "items"} : new String[] {"refund"});
+    decide("refund", "reject");
+    requestInJob("items", "look", "note");
+    assertThat(sent()).containsExactly("look", "note");
+    assertThat(refusingRules()).containsExactly("tool-approvers", REJECTED);
+  }
+
+  @Test
+  void aRejectedLocalCallTakesTheLaterUnapprovedOnesOutOfItsReply() {
+    LocalCallScenario it =
+        new LocalCallScenario(false)
+            .enforce(
+                LocalCallScenario.rule(
+                    "ask", Policy.Effect.ASK, "Bash", "arguments.command.startsWith('x')"))
+            .reply(bash("a"), bash("x1"), bash("b"), bash("x2"), bash("x3"))
+            .decide(1, "approve")
+            .decide(0, "reject")
+            .decide(2, "approve");
+    assertThat(it.verdicts())
+        .containsExactly("allowed", "policy:p/ask", REJECTED, "allowed", "allowed");
   }
 
   @Test
@@ -196,7 +241,10 @@ class WriteOrderTest {
   }
 
   private void request(String... tools) {
-    List.of(tools).forEach(it -> request(it, "c" + run.state.nextSeq(), Optional.empty()));
+    for (String tool : tools) {
+      int index = run.facts(RunEvent.ToolRequested.class).size() + 1;
+      request(tool, new ReplyPosition(1, index).callId(), Optional.empty());
+    }
   }
 
   private void request(String tool, String id, Optional<String> after) {
@@ -277,6 +325,10 @@ class WriteOrderTest {
 
   private List<String> sent() {
     return run.sent().stream().flatMap(it -> it.tool().stream()).map(ToolDefinition::name).toList();
+  }
+
+  private List<String> refusingRules() {
+    return run.timeline().calls().stream().flatMap(it -> it.refusingRule().stream()).toList();
   }
 
   private List<SessionWait.Kind> chatWaits() {

@@ -24,6 +24,7 @@ import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RepeatGrants;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -239,9 +240,28 @@ final class LocalCallAuthorizer {
     return LocalTarget.definition(LocalCallRecorder.printable(call.name()));
   }
 
+  /** Only a gateway tool can be known to read. */
+  boolean mayWrite(LocalToolCall call) {
+    return !target(call).isGatewayTool()
+        || context.rules().tools().values().stream()
+            .filter(it -> LocalTarget.isNameOf(it.name(), call.qualifiedName()))
+            .noneMatch(it -> it.risk() == ToolRisk.READ);
+  }
+
+  /** Denies a call that has no task execution. One beyond the limit of a reply gets no event. */
+  LocalReply.Entry refuseUnheld(Candidate candidate, PolicyDecision.Refused refusal) {
+    return candidate.index() < LocalCallHandler.MAX_CALLS
+        ? refuse(candidate, context.nextSeq(), refusal)
+        : denied(candidate, refusal);
+  }
+
   /** Denies a call for good. */
   LocalReply.Entry refuse(Candidate candidate, long id, PolicyDecision.Refused refusal) {
     recorder.refused(id, candidate.index(), candidate.call(), refusal);
+    return denied(candidate, refusal);
+  }
+
+  private static LocalReply.Entry denied(Candidate candidate, PolicyDecision.Refused refusal) {
     var denial = LocalCallDecision.deny(candidate.call().id(), refusal.rule(), refusal.reason());
     return new LocalReply.Entry(denial, Optional.empty(), Set.of(), false);
   }

@@ -144,7 +144,29 @@ public record LocalCallHandler(DecisionContext context, ToolCallAuthorizer polic
                         ApprovalRules.rejectionReason(approval)))
                 .asDeclined();
     LocalReply decided = reply.with(candidate.index(), entry);
+    if (approval.status().equals("rejected")) {
+      decided = refuseAfter(candidate, decided, authorizer);
+    }
     store(modelCall, isWithheld(modelCall) ? decided : review(modelCall, decided));
+  }
+
+  /** The model has planned its later calls on top of the rejected one, so each needs a person. */
+  private static LocalReply refuseAfter(
+      Candidate rejected, LocalReply reply, LocalCallAuthorizer authorizer) {
+    var refusal =
+        PolicyDecision.Refused.afterRejectionOf(
+            LocalCallRecorder.printable(rejected.call().name()));
+    List<LocalReply.Entry> entries = new ArrayList<>(reply.entries());
+    for (int index = rejected.index() + 1; index < entries.size(); index++) {
+      LocalReply.Entry entry = entries.get(index);
+      if (entry.call().filter(authorizer::mayWrite).isPresent()
+          && !entry.decision().approved()
+          && !entry.decision().rule().equals(LocalCallAuthorizer.PENDING_RULE)) {
+        var later = new Candidate(index, entry.call().orElseThrow(), Set.of(), false);
+        entries.set(index, authorizer.refuseUnheld(later, refusal));
+      }
+    }
+    return new LocalReply(reply.version(), entries);
   }
 
   private Candidate candidate(TaskExecution hold, LocalReply reply, ApprovalView approval) {

@@ -129,8 +129,15 @@ public record CallGate(
         .prepare(call, awaitsRecording)
         .map(call::withArguments)
         .filter(resumes.negate())
+        .filter(it -> !refusesAfterRejection(execution, it))
         .filter(it -> !recorder.holdIfBlocked(execution, it, request.continuation().isPresent()))
         .ifPresent(it -> dispatch(execution, it, request.continuation()));
+  }
+
+  private boolean refusesAfterRejection(TaskExecution execution, TaskState.Calling call) {
+    Optional<PolicyDecision.Refused> refusal = new WriteOrder(context).findRefusal(execution, call);
+    refusal.ifPresent(it -> refuse(execution, call, it));
+    return refusal.isPresent();
   }
 
   /** Starts the lookups that the call's rules need, and returns whether it must not go on now. */

@@ -1,14 +1,19 @@
 package io.signalbox.engine.run.interpreter.call;
 
 import io.signalbox.engine.policy.LocalTarget;
+import io.signalbox.engine.policy.PolicyDecision;
+import io.signalbox.engine.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.engine.run.interpreter.decision.DecisionContext;
 import io.signalbox.engine.run.job.JobReplyPosition;
+import io.signalbox.engine.run.state.CallApprovals;
 import io.signalbox.engine.run.state.CallEventApplier;
 import io.signalbox.engine.run.state.JobActions;
 import io.signalbox.engine.run.state.JobEventApplier;
 import io.signalbox.engine.run.state.RunWaits;
 import io.signalbox.engine.run.state.TaskExecution;
 import io.signalbox.engine.run.state.TaskState;
+import io.signalbox.protocol.agent.ReplyPosition;
+import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
@@ -23,8 +28,8 @@ import java.util.stream.Stream;
 
 /**
  * Keeps the writes of one model reply in the model's order. A permitted write is queued until every
- * earlier write of its reply has ended, with whatever outcome. Reads neither wait nor are waited
- * for.
+ * earlier write of its reply has ended. If a person has rejected one of them, it is sent only with
+ * an approval of its own. Reads neither wait nor are waited for.
  */
 public record WriteOrder(DecisionContext context) {
   /** How long a job's write waits for the client to request an earlier one, which it may skip. */
@@ -45,10 +50,7 @@ public record WriteOrder(DecisionContext context) {
 
   /** Returns the hold that a call needs, or nothing if its turn has come. */
   Optional<Hold> findHold(TaskExecution execution, TaskState.Calling call) {
-    if (execution.asked().isEmpty()
-        || call.attempt() > 0
-        || call.tool().filter(it -> it.risk() != ToolRisk.READ).isEmpty()
-        || context.isReplay()) {
+    if (!isOrdered(execution, call)) {
       return Optional.empty();
     }
     List<TaskExecution> earlier = earlierCalls(execution).filter(this::isOpenWrite).toList();
@@ -66,6 +68,44 @@ public record WriteOrder(DecisionContext context) {
             isLong ? HoldReason.ORDER_WAIT_RULE : HoldReason.ORDER_RULE,
             describe(earlier.getLast().asked().orElseThrow().tool()),
             context.now().plus(FIRST_HOLD).plus(waited)));
+  }
+
+  private boolean isOrdered(TaskExecution execution, TaskState.Calling call) {
+    return execution.asked().isPresent()
+        && call.attempt() == 0
+        && call.tool().filter(it -> it.risk() != ToolRisk.READ).isPresent()
+        && !context.isReplay();
+  }
+
+  /** Refuses a write that the model has planned on top of one which a person has rejected. */
+  Optional<PolicyDecision.Refused> findRefusal(TaskExecution execution, TaskState.Calling call) {
+    if (!isOrdered(execution, call) || CallApprovals.of(execution).hasApprover()) {
+      return Optional.empty();
+    }
+    return context.state().get(execution.parent()).children().stream()
+        .map(context.state()::get)
+        .filter(it -> it.callState() == CallState.REJECTED && it.asked().isPresent())
+        .filter(
+            it ->
+                follows(execution, it)
+                    && findTool(it).filter(tool -> tool.risk() == ToolRisk.READ).isEmpty())
+        .findFirst()
+        .map(it -> PolicyDecision.Refused.afterRejectionOf(it.asked().orElseThrow().tool()));
+  }
+
+  private static boolean follows(TaskExecution call, TaskExecution other) {
+    if (JobEventApplier.delivery(call).isPresent()) {
+      return JobReplyPosition.of(call).filter(it -> it.follows(other)).isPresent();
+    }
+    return positionOf(call).flatMap(own -> positionOf(other).filter(own::follows)).isPresent();
+  }
+
+  private static Optional<ReplyPosition> positionOf(TaskExecution call) {
+    return call.asked().flatMap(it -> ReplyPosition.parse(it.callId()));
+  }
+
+  private Optional<ToolDefinition> findTool(TaskExecution call) {
+    return new ToolCallAuthorizer(context).findTool(call, call.asked().orElseThrow().tool());
   }
 
   private Optional<Hold> awaitRequest(TaskExecution execution) {
