@@ -35,8 +35,8 @@ interface Theme {
                   new PermissionTheme(),
                   new PermissionTheme()),
               Streams.concat(
-                  Stream.generate(DecisionTheme::new).limit(12),
-                  Stream.of(new BindingTheme()),
+                  Stream.generate(DecisionTheme::new).limit(11),
+                  Stream.of(new MovedItemTheme(), new BindingTheme()),
                   Stream.generate(RepairTheme::new).limit(3),
                   Stream.of(new FactTheme(), new PermissionBoundaryTheme())))
           .toList();

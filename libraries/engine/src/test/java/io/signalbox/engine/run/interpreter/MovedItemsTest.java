@@ -27,11 +27,12 @@ class MovedItemsTest {
           {all: {for: {in: '${ . }'}, do: [{one: {do: [{pay: {if: '$item > 0', timeout: {after: PT1S},
             call: http, with: {method: post, endpoint: 'https://a.example/', body: {order: '${ $item }'}}}}]}}]}}""";
 
+  private String tasks = TASKS;
   private RunSimulator run = RunSimulator.of(GROUP.formatted(TASKS));
 
   /** Pays the items, of which the last gets no answer, and retries with the new list. */
   private void retryWith(String outer, List<Integer> items, String newItems) {
-    run = RunSimulator.of(outer.formatted(TASKS)).start("{}");
+    run = RunSimulator.of(outer.formatted(tasks)).start("{}");
     answer(items.toString());
     items.stream().skip(1).forEach(_ -> answer("{}"));
     run.pass(Duration.ofSeconds(2));
@@ -113,9 +114,40 @@ class MovedItemsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {GROUP, TRY})
-  void equalItemsThatHaveNotMovedAskForNoApproval(String outer) {
-    retryWith(outer, List.of(1, 1), "[1, 1]");
+  void anItemThatHasMovedToAnEarlierPositionAsks(String outer) {
+    retryWith(outer, List.of(1, 2), "[2, 3]");
+    assertAsksAboutRepeatOf(2);
+  }
+
+  @Test
+  void aMovedItemAsksAlthoughItsCallHasALaterTime() {
+    tasks = TASKS.replace("{order:", "{at: '${ now }', order:");
+    retryWith(TRY, List.of(1, 2), "[2, 3]");
+    assertAsksAboutRepeatOf(2);
+  }
+
+  @Test
+  void aTrySendsItsOtherItemsAndResumesOneThatHasNotMoved() {
+    retryWith(TRY, List.of(1, 2), "[3, 2]");
+    answer("{}");
     assertThat(requests()).isEmpty();
-    assertThat(orders()).hasSize(outer.equals(TRY) ? 3 : 2);
+    assertThat(orders()).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void anOperatorsRetryTellsEqualItemsApartByTheirResults() {
+    retryWith(GROUP, List.of(1, 1), "[1, 1]");
+    assertThat(requests()).isEmpty();
+    assertThat(orders()).hasSize(2);
+  }
+
+  @Test
+  void aTryAsksAboutAnItemThatEqualsALaterOneInDoubt() {
+    retryWith(TRY, List.of(1, 1), "[1, 1]");
+    assertThat(orders()).hasSize(2);
+    decide("approve");
+    answer("{}");
+    assertThat(requests()).hasSize(1);
+    assertThat(orders()).hasSize(3);
   }
 }

@@ -74,7 +74,18 @@ record RepeatMatcher(DecisionContext context, TaskExecution execution, String ta
                 open.filter(
                     it -> isSameSince(it.order(), it.call().arguments(), versions.getLast())))
         .or(() -> findMoved(isSame, versions.getFirst()).filter(isSame.or(_ -> open.isEmpty())))
-        .or(() -> open);
+        .or(() -> open)
+        .or(() -> openOfOtherItems().filter(it -> differsByClock(it, versions)).findFirst());
+  }
+
+  /** Items can be times themselves, so only those that the call takes from the clock may differ. */
+  private boolean differsByClock(CallRecord write, List<JsonNode> versions) {
+    return write.call().target().equals(target)
+        && byClock().matches(essence(write.call().arguments()), essence(versions.getLast()));
+  }
+
+  private TimestampComparator byClock() {
+    return new TimestampComparator(Instant.EPOCH, context.now(), clockTimes());
   }
 
   private Optional<CallRecord> findMoved(Predicate<CallRecord> isSame, JsonNode arguments) {
@@ -129,15 +140,12 @@ record RepeatMatcher(DecisionContext context, TaskExecution execution, String ta
         .map(it -> it.with(it.outcome(), Optional.empty()));
   }
 
-  /**
-   * Returns the open writes at the other positions of a loop that an operator has restarted. A try
-   * keeps no completed write, so its equal items would all ask.
-   */
+  /** Returns the open writes at the other positions of a loop that has begun again. */
   private Stream<CallRecord> openOfOtherItems() {
     RunState state = context.state();
     return AttemptHistory.of(state)
         .all()
-        .filter(it -> it.open().isPresent() && RepairState.of(state).follows(it))
+        .filter(it -> it.open().isPresent() && it.retried())
         .filter(it -> AttemptHistory.findRestartedLoop(state, execution, it).isPresent())
         .filter(it -> hasTask(it.call().path()) && !hasPosition(it.call().path()))
         .map(it -> it.with(it.outcome(), Optional.empty()));
@@ -196,9 +204,7 @@ record RepeatMatcher(DecisionContext context, TaskExecution execution, String ta
   /** An inherited call, or that of a task that begins again, may differ only by the clock. */
   private Stream<TimestampComparator> comparatorsSince(long id) {
     var byClock =
-        Stream.of(RunState.ROOT, execution.id())
-            .filter(it -> it == id)
-            .map(_ -> new TimestampComparator(Instant.EPOCH, context.now(), clockTimes()));
+        Stream.of(RunState.ROOT, execution.id()).filter(it -> it == id).map(_ -> byClock());
     var byTry =
         context
             .state()
