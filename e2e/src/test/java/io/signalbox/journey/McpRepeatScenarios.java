@@ -400,6 +400,21 @@ final class McpRepeatScenarios {
     assertThat(effects()).isEqualTo(2);
   }
 
+  void repeatUndoneCalls() throws Exception {
+    define("write" + APPROVED);
+    String on = text(client, tool, "on");
+    String off = text(client, tool, "off");
+    approve(on);
+    approve(off);
+    assertThat(text(client, tool, "on")).startsWith(NOT_SENT).contains("may have changed");
+    assertThat(text(client, tool, "off")).contains("R-7");
+
+    approve(text(client, tool, "up"));
+    approve(text(McpClient.open(admin.keyFor("service:other-" + tool, "clerk")), tool, "down"));
+    assertThat(text(McpClient.open(caller), tool, "up")).contains("may have changed");
+    assertThat(effects()).isEqualTo(4);
+  }
+
   private void decide(String waiting, String vote) throws Exception {
     admin.post("/v1/approvals/" + approvalId(waiting) + "/decisions", vote).expect(200);
   }

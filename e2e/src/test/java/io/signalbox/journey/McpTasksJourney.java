@@ -305,6 +305,11 @@ class McpTasksJourney {
   }
 
   @Test
+  void aRepeatGetsNoSuccessThatALaterWriteMayHaveUndone() throws Exception {
+    new McpRepeatScenarios(admin, outside, "undone").repeatUndoneCalls();
+  }
+
+  @Test
   void aLongCallIsATaskOfItsOwnerAlone() throws Exception {
     Client tom = admin.keyFor("user:tom", "clerk");
     McpClient client = McpClient.open(tom);

@@ -367,13 +367,15 @@ final class McpTheme implements Theme {
     }
 
     /**
-     * Another session's success must still hold, and only a different call can put one in doubt.
+     * An earlier call's success must still hold, and only a different call can put one in doubt.
      */
     private void checkEarlierResult(Write write, String own, Response response) {
       String run = response.run();
+      boolean countsAllCallers =
+          !McpRunIds.isSameSession(own, run) && write.step.target() != Target.WORKFLOW;
       Predicate<String> isDifferent =
           it ->
-              hasSameCaller(writeOf(it).step, write.step)
+              (countsAllCallers || hasSameCaller(writeOf(it).step, write.step))
                   && !argumentsOf(it).equals(argumentsOf(run))
                   && argumentsOf(it).path("ticket").equals(argumentsOf(run).path("ticket"));
       boolean hasDifferent = byRun.keySet().stream().anyMatch(isDifferent);
@@ -383,9 +385,7 @@ final class McpTheme implements Theme {
               .anyMatch(isDifferent.and(it -> wasSentAfter(it, run)));
       if (response.kind() == Kind.OUTDATED && !hasDifferent) {
         report(Violation.Rule.NOTHING_LOST, "result-withheld", write, run);
-      } else if (response.kind() == Kind.SUCCESS
-          && isUndone
-          && !McpRunIds.isSameSession(own, run)) {
+      } else if (response.kind() == Kind.SUCCESS && isUndone && !own.equals(run)) {
         report(Violation.Rule.NOTHING_LOST, "undone-write-succeeds", write, run);
       }
     }

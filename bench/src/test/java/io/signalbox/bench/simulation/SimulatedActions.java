@@ -366,6 +366,14 @@ public final class SimulatedActions implements ActionLog {
     }
 
     @Override
+    public List<ActionRow> findDifferentSince(String tenant, ActionRow earlier) {
+      return current()
+          .filter(it -> it.call().tool().equals(earlier.call().tool()))
+          .filter(it -> !it.progress().at().isBefore(earlier.progress().at()))
+          .toList();
+    }
+
+    @Override
     public McpRequestQueue changeQueue(
         String tenant, String digest, UnaryOperator<McpRequestQueue> change) {
       McpRequestQueue next =

@@ -233,15 +233,14 @@ public record McpRequestDecider(
     List<String> later =
         result.path("isError").asBoolean()
             ? List.of()
-            : log()
-                .findLaterWrites(request, run, (it, time) -> !isOwnSession && outlasted(it, time));
+            : log().findLaterWrites(request, run, this::outlasted);
     String note =
         "This is the result of your earlier call, which ended at %s.%s Nothing was sent now. Calling again makes a new call."
             .formatted(
                 endedAt, later.isEmpty() ? "" : " A call with other arguments has followed it.");
     content.addObject().put("type", "text").put("text", note);
-    // A session that collects the results of one batch had made all its calls before any ended.
-    if (later.stream().anyMatch(it -> !isOwnSession || ranAfter(it, endedAt))) {
+    // A session knows of its own calls that still wait, and those have undone nothing.
+    if (later.stream().anyMatch(it -> !isOwnSession || !awaitsApproval(it))) {
       result.put("isError", true);
       meta.put(McpResults.CODE, ErrorCode.ACTION_UNREPORTED.id());
       content
@@ -263,13 +262,8 @@ public record McpRequestDecider(
         .isPresent();
   }
 
-  private boolean ranAfter(String run, Instant time) {
-    return findRun
-        .apply(run)
-        .filter(
-            it ->
-                it.startedAt().isAfter(time) && McpApprovalElicitor.pendingApprovalId(it).isEmpty())
-        .isPresent();
+  private boolean awaitsApproval(String run) {
+    return findRun.apply(run).flatMap(McpApprovalElicitor::pendingApprovalId).isPresent();
   }
 
   private McpRequestLog log() {

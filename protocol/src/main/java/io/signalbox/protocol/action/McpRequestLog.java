@@ -29,7 +29,8 @@ public interface McpRequestLog {
   /**
    * Returns the runs of the newest requests that may have undone an earlier one: the caller's later
    * writes with the same tool and other arguments, unless they have another identity. A write that
-   * began first can take effect last, for example if it is sent again after a crash.
+   * began first can take effect last, for example if it is sent again after a crash. For another
+   * session than the earlier one's, the sent writes of all callers count.
    *
    * @param earlier a run that has ended
    * @param outlasted whether the run of a write that began first had not ended at a given time

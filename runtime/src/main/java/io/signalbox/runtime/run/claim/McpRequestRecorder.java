@@ -9,6 +9,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.action.ActionNews;
 import io.signalbox.protocol.action.McpRequestLog;
 import io.signalbox.protocol.action.McpRequestQueue;
+import io.signalbox.protocol.mcp.McpRunIds;
 import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.RunView;
@@ -56,6 +57,12 @@ public record McpRequestRecorder(Rows rows, InstantSource clock) implements McpR
      * ones since this time, newest first.
      */
     List<ActionRow> findSince(String tenant, ActionRow.Call call, Instant since);
+
+    /**
+     * Returns the current rows of the newest actions since this one, of any caller, that have its
+     * tool, other arguments and no other identity.
+     */
+    List<ActionRow> findDifferentSince(String tenant, ActionRow earlier);
 
     /** Replaces the queue of the requests with this digest, and returns it. */
     McpRequestQueue changeQueue(
@@ -122,9 +129,25 @@ public record McpRequestRecorder(Rows rows, InstantSource clock) implements McpR
     return writes.stream()
         .filter(it -> isOf(it, earlier.id()))
         .limit(1)
-        .flatMap(own -> writes.stream().filter(it -> mayUndo(it, own, earlier, outlasted)))
+        .flatMap(
+            own ->
+                Stream.concat(writes.stream(), findWritesOfOthers(request, own))
+                    .filter(it -> mayUndo(it, own, earlier, outlasted)))
         .map(it -> it.call().request())
         .toList();
+  }
+
+  /**
+   * A session that did not make the earlier call may want its effect now, whoever has undone it.
+   */
+  private Stream<ActionRow> findWritesOfOthers(Request request, ActionRow earlier) {
+    if (earlier.isRequest()
+        || McpRunIds.isSameSession(request.run().id(), earlier.call().request())) {
+      return Stream.empty();
+    }
+    return rows.findDifferentSince(request.run().tenant(), earlier).stream()
+        .filter(it -> !it.call().conversation().equals(earlier.call().conversation()))
+        .filter(it -> it.mayTakeEffect() && it.progress().cleared());
   }
 
   /**

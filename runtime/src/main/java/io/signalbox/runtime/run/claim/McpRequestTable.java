@@ -56,6 +56,14 @@ public record McpRequestTable(
       """
           .formatted(ActionTable.EFFECTIVE);
 
+  private static final String DIFFERENT_SINCE =
+      """
+      where tenant = ? and tool = ? and at >= ? and call > 0 and arguments <> ? and %s
+        and (cardinality(cast(? as text[])) = 0 or identity is null or identity = any (?))
+      order by at desc limit 20
+      """
+          .formatted(ActionTable.EFFECTIVE);
+
   private static final String DELETE_OLD_INVITATIONS =
       """
       delete from owed_answer o where since < now() - interval '30 days' or exists (
@@ -163,6 +171,26 @@ public record McpRequestTable(
           rows.addAll(
               table.select(
                   "where tenant = ? and run = ? and tool = ?", tenant, call.run(), call.tool()));
+          return table.catchUp(rows).stream().map(Stored::withClaim).toList();
+        });
+  }
+
+  @Override
+  public List<ActionRow> findDifferentSince(String tenant, ActionRow earlier) {
+    ActionRow.Content content = earlier.call().content();
+    return database.callOrRefuse(
+        connection -> {
+          Sql.forceCustomPlans(connection);
+          ActionTable table = new ActionTable(connection, keys);
+          List<Stored> rows =
+              table.select(
+                  DIFFERENT_SINCE,
+                  tenant,
+                  earlier.call().tool(),
+                  earlier.progress().at(),
+                  content.arguments(),
+                  content.aliases(),
+                  content.aliases());
           return table.catchUp(rows).stream().map(Stored::withClaim).toList();
         });
   }
