@@ -67,17 +67,7 @@ securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true
 {{- .root.Release.Name }}{{ if .root.Values.nodes }}-{{ .name }}{{ end }}
 {{- end }}
 
-{{- /* The number of nodes that release 0.5 requires to form a cluster: two, so that no node forms its own, or one in a single-node release. */ -}}
-{{- define "signalbox.minNodes" -}}
-{{- $count := 0 }}
-{{- range $own := .Values.nodes | default (dict "node" dict) }}
-{{- $node := mergeOverwrite (deepCopy $.Values.defaults) ($own | default dict) }}
-{{- $count = add $count (ternary $node.autoscaling.minReplicas $node.replicas $node.autoscaling.enabled) }}
-{{- end }}
-{{- min 2 $count }}
-{{- end }}
-
-{{- /* The environment of each node. docs/reference/configuration.md describes the settings. Those of discovery, Kubernetes and the split brain let an image of release 0.5 run beside newer ones. */ -}}
+{{- /* The environment of each node. docs/reference/configuration.md describes the settings. */ -}}
 {{- define "signalbox.environment" -}}
 - name: POD_IP
   valueFrom: { fieldRef: { fieldPath: status.podIP } }
@@ -86,11 +76,6 @@ securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true
 - { name: SIGNALBOX_CLUSTER_DISCOVERY_METHOD, value: kubernetes }
 - name: SIGNALBOX_CLUSTER_DISCOVERY_SECRET
   valueFrom: { secretKeyRef: { name: {{ .root.Values.secrets.name }}, key: cluster-secret } }
-- { name: SIGNALBOX_CLUSTER_DISCOVERY_MIN_NODES, value: {{ include "signalbox.minNodes" .root | quote }} }
-- { name: SIGNALBOX_CLUSTER_KUBERNETES_SELECTOR, value: "app.kubernetes.io/name=signalbox,app.kubernetes.io/instance={{ .root.Release.Name }}" }
-- { name: SIGNALBOX_CLUSTER_KUBERNETES_CONTAINER, value: signalbox }
-- { name: SIGNALBOX_CLUSTER_KUBERNETES_LEASE, value: {{ .root.Release.Name }} }
-- { name: SIGNALBOX_CLUSTER_SPLIT_BRAIN, value: lease-majority }
 {{- if .root.Values.secrets.tls }}
 - { name: SIGNALBOX_CLUSTER_TLS_CERTIFICATE, value: /etc/signalbox-tls/tls.crt }
 - { name: SIGNALBOX_CLUSTER_TLS_KEY, value: /etc/signalbox-tls/tls.key }

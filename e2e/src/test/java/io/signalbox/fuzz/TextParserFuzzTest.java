@@ -81,7 +81,7 @@ final class TextParserFuzzTest {
         .text(
             it ->
                 call(
-                    "runtime.run.interpreter.call.UriTemplateExpander",
+                    "engine.run.interpreter.call.UriTemplateExpander",
                     "expand",
                     it,
                     Json.object().put("id", "$1 \\")),
