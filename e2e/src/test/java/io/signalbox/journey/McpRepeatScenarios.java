@@ -200,9 +200,10 @@ final class McpRepeatScenarios {
       for (String it : waiting) {
         approve(it);
       }
-      for (String order : orders) {
-        assertResult(client.call(name, "order: " + order));
-      }
+      // Without an identity, each write may have undone those before it.
+      assertOutdated(client.call(name, "order: a"));
+      assertOutdated(client.call(name, "order: b"));
+      assertResult(client.call(name, "order: c"));
     }
     assertThat(effects()).isEqualTo(6);
   }
@@ -388,7 +389,7 @@ final class McpRepeatScenarios {
     awaitActions("state", "awaitingDecision", 1);
     assertThat(text(client, tool, "c")).startsWith(NOT_SENT).contains("still waits");
 
-    admin.put("/v1/tools/" + tool, spec("write")).expect(200);
+    admin.put("/v1/tools/" + tool, spec("write")).expect(201);
     assertThat(client.call(tool, "order: a").path("isError").asBoolean()).isTrue();
     String again = text(McpClient.open(caller), tool, "a");
     assertThat(admin.get("/v1/approvals/" + approvalId(again)).json().toString())
@@ -402,16 +403,16 @@ final class McpRepeatScenarios {
 
   void repeatUndoneCalls() throws Exception {
     define("write" + APPROVED);
-    String on = text(client, tool, "on");
-    String off = text(client, tool, "off");
-    approve(on);
-    approve(off);
-    assertThat(text(client, tool, "on")).startsWith(NOT_SENT).contains("may have changed");
-    assertThat(text(client, tool, "off")).contains("R-7");
+    String first = text(client, tool, "left");
+    String second = text(client, tool, "right");
+    approve(first);
+    assertResult(client.call(tool, "order: left"));
+    approve(second);
+    assertResult(client.call(tool, "order: right"));
 
     approve(text(client, tool, "up"));
     approve(text(McpClient.open(admin.keyFor("service:other-" + tool, "clerk")), tool, "down"));
-    assertThat(text(McpClient.open(caller), tool, "up")).contains("may have changed");
+    assertOutdated(McpClient.open(caller).call(tool, "order: up"));
     assertThat(effects()).isEqualTo(4);
   }
 
