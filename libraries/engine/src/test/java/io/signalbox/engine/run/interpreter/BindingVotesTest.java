@@ -22,14 +22,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 class BindingVotesTest {
   private static final String BOB = "user:bob";
 
-  private enum Caller {
+  enum Caller {
     AGENT,
     JOB,
     FUNCTION
   }
 
   private Caller caller = Caller.AGENT;
-  private JobRequest.Tool last;
+  private JobRequest last = new JobRequest.End();
   private RunSimulator run =
       RunSimulator.of("- ask: {call: agent, with: {agent: clerk, message: 'Pay 7, 50 and 500.'}}");
 
