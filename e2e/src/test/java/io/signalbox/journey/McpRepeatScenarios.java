@@ -396,8 +396,8 @@ final class McpRepeatScenarios {
         .contains("decided-before", "earlierDecisions");
     assertThat(effects()).isZero();
     approve(again);
-    assertThat(text(client, tool, "a")).contains("earlier");
-    assertThat(text(McpClient.open(caller), tool, "a")).contains("R-7").doesNotContain("earlier");
+    assertThat(client.call(tool, "order: a").toString()).contains("earlierResult");
+    assertResult(McpClient.open(caller).call(tool, "order: a"));
     assertThat(effects()).isEqualTo(2);
   }
 
