@@ -142,6 +142,13 @@ final class BindingTheme implements Theme {
       entries.sort(Comparator.comparing(Entry::at));
       var rule = new BindingRule(cluster.queue);
       entries.forEach(it -> rule.read(it.at(), it.run(), it.event()));
+      // A batch keeps its time while it waits for its claim, so it can see a later vote.
+      if (!rule.everObjected.containsAll(rule.askedAgain)) {
+        String story =
+            "Only %s of %s had an objection.".formatted(rule.everObjected, rule.askedAgain);
+        rule.found.add(
+            new Violation(Violation.Rule.NOTHING_LOST, "asked-without-objection", story));
+      }
       return rule.found;
     }
   }
@@ -152,7 +159,8 @@ final class BindingTheme implements Theme {
     private final List<Violation> found = new ArrayList<>();
     private final Map<String, Integer> shown = new HashMap<>();
     private final Set<String> approved = new HashSet<>();
-    private final Set<Integer> everObjected = new HashSet<>();
+    private final Set<Integer> everObjected = new HashSet<>(Set.of(EDITED));
+    private final Set<Integer> askedAgain = new HashSet<>();
 
     /**
      * The amounts whose last vote was an objection, each with the call and the time of that vote.
@@ -171,10 +179,7 @@ final class BindingTheme implements Theme {
         shown.put(it.approvalId(), amount);
         if (it.terms().orElseThrow().rules().contains(VoteRule.DECIDED_BEFORE)) {
           queue.count("asked about an equal call of the conversation");
-          if (!everObjected.contains(amount) && amount != EDITED) {
-            found.add(
-                new Violation(Violation.Rule.NOTHING_LOST, "asked-needlessly", it.toString()));
-          }
+          askedAgain.add(amount);
         }
       } else if (event instanceof RunEvent.ApprovalDecided it
           && shown.containsKey(it.approvalId())) {
