@@ -200,9 +200,10 @@ final class McpRepeatScenarios {
       for (String it : waiting) {
         approve(it);
       }
-      for (String order : orders) {
-        assertResult(client.call(name, "order: " + order));
-      }
+      // Without an identity, each write may have undone those before it.
+      assertOutdated(client.call(name, "order: a"));
+      assertOutdated(client.call(name, "order: b"));
+      assertResult(client.call(name, "order: c"));
     }
     assertThat(effects()).isEqualTo(6);
   }
@@ -381,6 +382,44 @@ final class McpRepeatScenarios {
     assertThat(admin.get("/v1/actions?tool=" + tool).json().path("items")).isEmpty();
   }
 
+  void repeatDecidedCalls() throws Exception {
+    define("write" + APPROVED + ", approval: {quorum: 2}");
+    decide(text(client, tool, "a"), "{decision: reject}");
+    decide(text(client, tool, "b"), "{decision: approve, arguments: {order: c}}");
+    awaitActions("state", "awaitingDecision", 1);
+    assertThat(text(client, tool, "c")).startsWith(NOT_SENT).contains("still waits");
+
+    admin.put("/v1/tools/" + tool, spec("write")).expect(201);
+    assertThat(client.call(tool, "order: a").path("isError").asBoolean()).isTrue();
+    String again = text(McpClient.open(caller), tool, "a");
+    assertThat(admin.get("/v1/approvals/" + approvalId(again)).json().toString())
+        .contains("decided-before", "earlierDecisions");
+    assertThat(effects()).isZero();
+    approve(again);
+    assertThat(client.call(tool, "order: a").toString()).contains("earlierResult");
+    assertResult(McpClient.open(caller).call(tool, "order: a"));
+    assertThat(effects()).isEqualTo(2);
+  }
+
+  void repeatUndoneCalls() throws Exception {
+    define("write" + APPROVED);
+    String first = text(client, tool, "left");
+    String second = text(client, tool, "right");
+    approve(first);
+    assertResult(client.call(tool, "order: left"));
+    approve(second);
+    assertResult(client.call(tool, "order: right"));
+
+    approve(text(client, tool, "up"));
+    approve(text(McpClient.open(admin.keyFor("service:other-" + tool, "clerk")), tool, "down"));
+    assertOutdated(McpClient.open(caller).call(tool, "order: up"));
+    assertThat(effects()).isEqualTo(4);
+  }
+
+  private void decide(String waiting, String vote) throws Exception {
+    admin.post("/v1/approvals/" + approvalId(waiting) + "/decisions", vote).expect(200);
+  }
+
   private void define(String riskAndMore) throws Exception {
     service.on(
         "/" + tool,
@@ -388,14 +427,14 @@ final class McpRepeatScenarios {
           mayAnswer.join();
           return Said.json(200, "{\"receipt\": \"R-7\"}");
         });
-    admin
-        .put(
-            "/v1/tools/" + tool,
-            "{kind: http, description: Pays., timeout: PT2M, config: {method: post, url: '%s/%s'}, risk: %s}"
-                .formatted(service.url(), tool, riskAndMore))
-        .expect(201);
+    admin.put("/v1/tools/" + tool, spec(riskAndMore)).expect(201);
     admin.deploy(
         tool + "-flow", "do: [{a: {call: tool, with: {tool: %s, arguments: {}}}}]".formatted(tool));
+  }
+
+  private String spec(String riskAndMore) {
+    return "{kind: http, description: Pays., timeout: PT2M, config: {method: post, url: '%s/%s'}, risk: %s}"
+        .formatted(service.url(), tool, riskAndMore);
   }
 
   private String workflow() throws Exception {
@@ -444,7 +483,7 @@ final class McpRepeatScenarios {
 
   private void approve(String waiting) throws Exception {
     String id = approvalId(waiting);
-    admin.post("/v1/approvals/" + id + "/decisions", "{decision: approve}").expect(200);
+    decide(waiting, "{decision: approve}");
     admin.completed(id.replaceFirst("-\\d+$", ""));
   }
 

@@ -300,6 +300,16 @@ class McpTasksJourney {
   }
 
   @Test
+  void aRejectionOrAnEditBindsTheCallersLaterSessions() throws Exception {
+    new McpRepeatScenarios(admin, outside, "bound").repeatDecidedCalls();
+  }
+
+  @Test
+  void aRepeatGetsNoSuccessThatALaterWriteMayHaveUndone() throws Exception {
+    new McpRepeatScenarios(admin, outside, "undone").repeatUndoneCalls();
+  }
+
+  @Test
   void aLongCallIsATaskOfItsOwnerAlone() throws Exception {
     Client tom = admin.keyFor("user:tom", "clerk");
     McpClient client = McpClient.open(tom);
