@@ -299,6 +299,7 @@ class RunEntityHandoverTest {
         new RunJournalReader(database, ContentKeyStore.disabled()),
         new PostgresReplayStore(database, ContentKeyStore.disabled()),
         new ActionStore(database, ContentKeyStore.disabled()),
+        RuntimeModule.pseudonyms(KIT.system(), database),
         new SlowDecisionExecutor(CpuScheduler.of(KIT.system().classicSystem())),
         CrashLoopDetector.watch(KIT.system(), database),
         settings.memory().newAccounting(),

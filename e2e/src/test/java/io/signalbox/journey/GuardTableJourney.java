@@ -45,9 +45,6 @@ class GuardTableJourney {
       rejection.repeat   | workflow agent crew job local function mcp | nobody was asked about A 500, and the service got [A 500]
       facts.outage       | workflow agent crew job function mcp rest  | the service got [] instead of [B 500]
       freeze.waiting     | workflow agent crew                        | the waiting run did not notice the freeze
-      redaction.rule     | workflow job                               | nobody was asked about B 40, and the service got [A 40, B 40, C 40]
-      redaction.fact     | workflow job                               | the service got [] instead of [B 40]
-      redaction.identity | workflow job                               | a person was asked about A 40 without need
       order.rejection    | agent crew job local function              | the service got [B 40, C 40] instead of [C 40]
       """;
 

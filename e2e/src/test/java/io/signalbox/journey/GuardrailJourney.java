@@ -83,7 +83,8 @@ class GuardrailJourney {
       assertThat(finding.path("place").asText()).isEqualTo("/mail");
       assertThat(finding.path("action").asText()).isEqualTo("redact");
       assertThat(finding.path("rule").asText()).isEqualTo("email");
-      assertThat(admin.history(run).toString()).doesNotContain("ada@example.org");
+      // Only the call that got the address records it.
+      assertThat(admin.history(run).toString()).containsOnlyOnce("ada@example.org");
     }
   }
 

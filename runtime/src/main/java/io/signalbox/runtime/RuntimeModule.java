@@ -216,6 +216,7 @@ public final class RuntimeModule {
             new RunJournalReader(database, keys),
             new PostgresReplayStore(database, keys),
             new ActionStore(database, keys),
+            new PostgresPseudonymStore(database, keys),
             new SlowDecisionExecutor(CpuScheduler.of(system.classicSystem())),
             CrashLoopDetector.watch(system, database),
             settings.memory().newAccounting(),

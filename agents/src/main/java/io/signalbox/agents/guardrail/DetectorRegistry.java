@@ -7,6 +7,7 @@ import io.signalbox.protocol.guardrail.GuardrailAction;
 import io.signalbox.protocol.guardrail.GuardrailCheck;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.text.pii.DetectorMatch;
+import io.signalbox.text.pii.JsonTextExtractor;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -12,11 +12,13 @@ import io.signalbox.protocol.guardrail.GuardrailFinding;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.guardrail.GuardrailReport.Verdict;
 import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.protocol.guardrail.PseudonymStore.SensitiveValue;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.support.concurrent.AnalysedCharacters;
 import io.signalbox.protocol.support.platform.Installation;
 import io.signalbox.protocol.support.platform.OptionalPart;
 import io.signalbox.text.pii.DetectorMatch;
+import io.signalbox.text.pii.JsonTextExtractor;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Looks at content on its way: every check of every guardrail that fits, one verdict. Reaches
@@ -138,27 +141,71 @@ public record GuardrailEvaluator(DetectorRegistry detectors, int maxCharacters, 
     }
   }
 
+  /**
+   * The data that the receiver of some content is meant to get.
+   *
+   * @param kinds tests for the kinds of value that are not redacted
+   * @param values the values that were redacted earlier. A check does not find them again, although
+   *     it may find something else in them, such as a forbidden domain.
+   */
+  public record Revealed(Predicate<String> kinds, List<SensitiveValue> values) {
+    public static final Revealed NONE = new Revealed(_ -> false, List.of());
+
+    private List<LocatedFinding> applyTo(List<LocatedFinding> found, JsonNode content) {
+      return found.stream()
+          .filter(it -> !covers(it, content))
+          .map(
+              it ->
+                  new LocatedFinding(
+                      it.finding(),
+                      it.redaction().filter(hit -> !kinds.test(hit.kind())),
+                      it.place()))
+          .toList();
+    }
+
+    private boolean covers(LocatedFinding found, JsonNode content) {
+      if (values.isEmpty() || found.redaction().isEmpty()) {
+        return false;
+      }
+      DetectorMatch hit = found.redaction().get();
+      String text = JsonTextExtractor.textAt(content, found.place());
+      boolean redacts = found.finding().action() == GuardrailAction.REDACT;
+      return values.stream()
+          .filter(it -> redacts || it.kind().equals(hit.kind()))
+          .flatMap(it -> TextSpan.findAll(text, it.value()).stream())
+          .anyMatch(it -> it.start() <= hit.start() && hit.end() <= it.end());
+    }
+  }
+
   /** Inspects all texts in content that may also have an unreadable part. */
   public Evaluation evaluate(
       RunId run,
       GuardrailStage stage,
       AppliedGuardrails guardrails,
       JsonNode content,
-      boolean hasUnreadable) {
+      boolean hasUnreadable,
+      Revealed revealed) {
     List<AppliedCheck> checks = AppliedCheck.at(stage, guardrails.rules());
     Piece piece = new Piece(content, checks, hasUnreadable, stage == GuardrailStage.RESULT, false);
-    Evaluation found = evaluateAll(run, guardrails.where(), List.of(piece)).getFirst();
+    Evaluation found = evaluateAll(run, guardrails.where(), List.of(piece), revealed).getFirst();
     return found.afterReview(guardrails);
   }
 
   /** Evaluates pieces of content within one time limit, and returns their results in order. */
   public List<Evaluation> evaluateAll(RunId run, Guardrail.Location where, List<Piece> pieces) {
+    return evaluateAll(run, where, pieces, Revealed.NONE);
+  }
+
+  private List<Evaluation> evaluateAll(
+      RunId run, Guardrail.Location where, List<Piece> pieces, Revealed revealed) {
     List<CheckRunner.Progress> progress =
         pieces.stream().map(it -> new CheckRunner.Progress(it, maxCharacters)).toList();
     new CheckRunner(
             detectors, new DetectorDescriptor.Source(run, where), NodeClock.now().plus(timeout))
         .run(progress);
-    return progress.stream().map(it -> verdict(it.found(), it.isConclusive())).toList();
+    return progress.stream()
+        .map(it -> verdict(revealed.applyTo(it.found(), it.piece.content()), it.isConclusive()))
+        .toList();
   }
 
   private static Evaluation verdict(List<LocatedFinding> found, boolean isConclusive) {

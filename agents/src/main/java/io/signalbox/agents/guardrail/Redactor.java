@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.guardrail.PseudonymStore.SensitiveValue;
 import io.signalbox.text.pii.DetectorMatch;
+import io.signalbox.text.pii.JsonTextExtractor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,22 +19,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
-/** Replaces detected values with pseudonyms, and restores the original values. */
+/** Replaces detected values with pseudonyms. */
 public final class Redactor {
-  /** Matches a pseudonym, also one that has lost its brackets, or lost or gained a character. */
-  private static final Pattern COPY = Pattern.compile("[A-Z][A-Z-]{1,23}_[0-9a-z]{9,11}");
-
-  private static final Pattern ANY_BRACKETS = Pattern.compile("\\[?(" + COPY + ")]?");
-  private static final Pattern UNFINISHED = Pattern.compile("\\[[A-Z-]{0,24}(_[0-9a-z]{0,10})?\\z");
-
   private Redactor() {}
 
   /** Returns the values that need a pseudonym before {@link #apply} is called. */
@@ -120,61 +111,6 @@ public final class Redactor {
   }
 
   /**
-   * Returns every text in the content that has the form of a pseudonym, whether or not this gateway
-   * issued it.
-   */
-  public static Set<String> findPseudonyms(JsonNode content) {
-    Set<String> found = new LinkedHashSet<>();
-    for (JsonTextExtractor.Text text :
-        JsonTextExtractor.extract(content, Integer.MAX_VALUE).all()) {
-      Matcher matcher = PseudonymStore.PSEUDONYM.matcher(text.text());
-      while (matcher.find()) {
-        found.add(matcher.group());
-      }
-    }
-    return found;
-  }
-
-  /**
-   * Returns the content with the given pseudonyms replaced by their values. Other pseudonyms are
-   * unchanged.
-   */
-  public static JsonNode restore(JsonNode content, Map<String, String> values) {
-    return mapTexts(content, it -> restore(it, values));
-  }
-
-  /** Returns the content with the brackets that a model has left off any of these pseudonyms. */
-  public static JsonNode withBrackets(JsonNode content, Set<String> issued) {
-    Function<MatchResult, String> repair =
-        it -> issued.contains("[" + it.group(1) + "]") ? "[$1]" : "$0";
-    return mapTexts(content, it -> ANY_BRACKETS.matcher(it).replaceAll(repair));
-  }
-
-  private static JsonNode mapTexts(JsonNode content, UnaryOperator<String> change) {
-    Map<String, String> texts = new HashMap<>();
-    for (JsonTextExtractor.Text text :
-        JsonTextExtractor.extract(content, Integer.MAX_VALUE).all()) {
-      String changed = change.apply(text.text());
-      if (!changed.equals(text.text())) {
-        texts.put(text.location(), changed);
-      }
-    }
-    return JsonTextExtractor.replace(content, texts);
-  }
-
-  /** Returns the text with the given pseudonyms replaced by their values. */
-  public static String restore(String text, Map<String, String> values) {
-    return PseudonymStore.PSEUDONYM
-        .matcher(text)
-        .replaceAll(it -> Matcher.quoteReplacement(values.getOrDefault(it.group(), it.group())));
-  }
-
-  /** Restores the start of a streamed text, and holds back an unfinished pseudonym. */
-  public static String restoreStart(String text, Map<String, String> values) {
-    return restore(UNFINISHED.matcher(text).replaceFirst(""), values);
-  }
-
-  /**
    * Returns the content with these values replaced by the pseudonyms under which they are listed.
    */
   public static JsonNode conceal(JsonNode content, Map<String, SensitiveValue> values) {
@@ -185,30 +121,6 @@ public final class Redactor {
     valuesToRedact(content, occurrences)
         .forEach(it -> names.computeIfAbsent(it, SensitiveValue::newPseudonym));
     return apply(content, occurrences, names);
-  }
-
-  /** Returns the pseudonyms that the content may refer to, even if a model has miscopied them. */
-  public static Set<String> findCopies(JsonNode content) {
-    return COPY.matcher(content.toString())
-        .results()
-        .map(it -> "[" + it.group() + "]")
-        .collect(Collectors.toSet());
-  }
-
-  /**
-   * Returns the pseudonyms that remain in restored arguments. A text without brackets could be any
-   * identifier, so it counts only if it is one of the issued pseudonyms.
-   */
-  public static List<String> findUnresolved(JsonNode arguments, Set<String> issued) {
-    String text = arguments.toString();
-    return COPY.matcher(text)
-        .results()
-        .filter(
-            it ->
-                issued.contains("[" + it.group() + "]")
-                    || (text.startsWith("[", it.start() - 1) && text.startsWith("]", it.end())))
-        .map(it -> "[" + it.group() + "]")
-        .toList();
   }
 
   /**

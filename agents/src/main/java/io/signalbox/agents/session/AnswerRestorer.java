@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
-import io.signalbox.agents.guardrail.Redactor;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.PromptMessage;
@@ -21,6 +20,7 @@ import io.signalbox.protocol.guardrail.PseudonymStore.SensitiveValue;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.text.pii.PseudonymText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,14 +51,14 @@ record AnswerRestorer(
   /** Lets a check of results give a value the pseudonym under which the model already knows it. */
   void shareWithResults(RawJson redacted) {
     if (guards.redacts() && guards.inspects(GuardrailStage.RESULT)) {
-      adopt(Redactor.findPseudonyms(redacted.tree()).stream(), false);
+      adopt(PseudonymText.findPseudonyms(redacted.tree()).stream(), false);
     }
   }
 
   /** Returns a function that restores what the model has written so far, without blocking. */
   UnaryOperator<String> forStream() {
     Map<String, String> values = Map.copyOf(forText());
-    return text -> Redactor.restoreStart(text, values);
+    return text -> PseudonymText.restoreStart(text, values);
   }
 
   ModelAnswer restore(ModelAnswer answer) {
@@ -88,16 +88,16 @@ record AnswerRestorer(
       JsonNode written,
       Map<String, String> values) {
     Set<String> sent =
-        Redactor.findPseudonyms(written).stream()
+        PseudonymText.findPseudonyms(written).stream()
             .filter(it -> values.containsKey(it) && wasSent(it))
             .collect(Collectors.toSet());
     // The run needs these in order to keep the values out of memories.
     adopt(sent.stream(), true);
-    JsonNode restored = Redactor.restore(written, values);
+    JsonNode restored = PseudonymText.restore(written, values);
     return sent.isEmpty()
             || enforcer.inspect(received().run(), stage, checks.stoppingChecks(), restored).passed()
         ? restored
-        : Redactor.restore(written, Maps.filterKeys(values, it -> !sent.contains(it)));
+        : PseudonymText.restore(written, Maps.filterKeys(values, it -> !sent.contains(it)));
   }
 
   private String restoreText(String text) {
@@ -105,7 +105,7 @@ record AnswerRestorer(
     Map<String, String> values = forText();
     // Another member may pass a withheld value to a tool that `reveal` lists.
     adopt(
-        Redactor.findPseudonyms(written).stream()
+        PseudonymText.findPseudonyms(written).stream()
             .filter(it -> originals.containsKey(it) && !values.containsKey(it)),
         true);
     return restore(GuardrailStage.OUTPUT, guards, written, values).asText();
@@ -154,13 +154,14 @@ record AnswerRestorer(
                     || ofCall.reveals(tool, PseudonymStore.kindOf(it))
                     || isAgentsOwn(it));
     JsonNode written =
-        Redactor.withBrackets(call.arguments(), Sets.union(originals.keySet(), stored.keySet()));
+        PseudonymText.withBrackets(
+            call.arguments(), Sets.union(originals.keySet(), stored.keySet()));
     JsonNode arguments =
         isReply
             ? restore(GuardrailStage.OUTPUT, guards, written, forReply())
             : restore(GuardrailStage.ARGUMENTS, ofCall, written, permitted);
     // The executor resolves the others for this tool, or for that of an agent which gets them.
-    adopt(Redactor.findPseudonyms(arguments).stream(), true);
+    adopt(PseudonymText.findPseudonyms(arguments).stream(), true);
     return new ModelAnswer.Call(call.id(), tool, arguments);
   }
 

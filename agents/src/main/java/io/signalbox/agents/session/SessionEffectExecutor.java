@@ -7,6 +7,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.ShownContent;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.text.pii.PseudonymText;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -166,7 +167,7 @@ record SessionEffectExecutor(
     }
 
     private Set<String> pseudonyms() {
-      return Redactor.findPseudonyms(request.call().arguments());
+      return PseudonymText.findPseudonyms(request.call().arguments());
     }
 
     /** Taint tracking finds the source of a call's pseudonym only in content that has it too. */

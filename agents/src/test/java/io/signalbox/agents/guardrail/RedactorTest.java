@@ -12,6 +12,7 @@ import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailAction;
 import io.signalbox.protocol.guardrail.GuardrailCheck;
 import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.text.pii.PseudonymText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,13 @@ class RedactorTest {
     var applied = new AppliedGuardrails(where, List.of(rule), false);
     var found =
         EVALUATOR
-            .evaluate(new RunId("a", "r"), stages.getFirst(), applied, content, false)
+            .evaluate(
+                new RunId("a", "r"),
+                stages.getFirst(),
+                applied,
+                content,
+                false,
+                GuardrailEvaluator.Revealed.NONE)
             .redactions();
     var pseudonyms =
         Redactor.valuesToRedact(content, found).stream()
@@ -85,8 +92,9 @@ class RedactorTest {
     String restored = "Is ada@example.org right [Y], or [EMAIL_abcdefghjk]?";
     var values = Map.of("[EMAIL_0123456789]", "ada@example.org");
     for (int end = 0; end < written.length(); end++) {
-      assertThat(restored).startsWith(Redactor.restoreStart(written.substring(0, end), values));
+      assertThat(restored)
+          .startsWith(PseudonymText.restoreStart(written.substring(0, end), values));
     }
-    assertThat(Redactor.restoreStart(written, values)).isEqualTo(restored);
+    assertThat(PseudonymText.restoreStart(written, values)).isEqualTo(restored);
   }
 }

@@ -46,6 +46,11 @@ public record AppliedGuardrails(
     return rules.stream().flatMap(it -> it.reveal().stream()).anyMatch(it -> it.allows(tool, kind));
   }
 
+  /** Returns whether any guardrail lets the call's target receive this pseudonym's value. */
+  public boolean revealsValueOf(String pseudonym) {
+    return reveals(where.target(), PseudonymStore.kindOf(pseudonym));
+  }
+
   /** Returns whether any guardrail lets the call's target receive some original values. */
   public boolean revealsToTarget() {
     return rules.stream()

@@ -438,7 +438,8 @@ public sealed interface RunEvent {
    *
    * @param verdict {@code allowed}, {@code held} or {@code refused}
    * @param notes what shadow rules would have decided, each prefixed with the rule's name
-   * @param arguments the arguments of a refused workflow task, which no other event records
+   * @param arguments the arguments of a workflow task that is refused or has written pseudonyms,
+   *     which no other event records
    * @param local present for a local call, which has this event if it is allowed, and for its
    *     result, whose verdict is {@code reported}; {@code id} is then the call's own number
    * @param facts the values that the rules have read, by policy and path; format level 12

@@ -8,6 +8,7 @@ import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.guardrail.GuardrailReport.Verdict;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.guardrail.HeldResults;
+import io.signalbox.protocol.guardrail.PseudonymStore.SensitiveValue;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -17,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
@@ -32,8 +35,7 @@ public record GuardedCallExecutor(GuardrailEnforcer enforcer) {
       Outcome outcome = ToolCallSpan.trace(request, () -> executor.apply(request));
       return toResult(request, outcome, Optional.empty());
     }
-    // Changed arguments may contain values that are revealed to this tool only, and it may echo
-    // them.
+    // A span omits redacted arguments, and the values that are revealed to this tool only.
     AtomicBoolean isUnchanged = new AtomicBoolean();
     Function<Perform, Outcome> observed =
         sent -> {
@@ -42,12 +44,7 @@ public record GuardedCallExecutor(GuardrailEnforcer enforcer) {
         };
     ToolCallSpan span = ToolCallSpan.start(request);
     Performed performed = span.run(() -> executeGuarded(request, request.guards().get(), observed));
-    // A session has already restored the values in its agent's arguments.
-    boolean isRestored =
-        request
-            .guards()
-            .filter(it -> it.revealsToTarget() && !it.where().agent().isEmpty())
-            .isPresent();
+    boolean isRestored = request.guards().get().revealsToTarget();
     span.finish(
         performed.outcome(), isUnchanged.get() && !isRestored && performed.guarded().isEmpty());
     return performed;
@@ -57,28 +54,34 @@ public record GuardedCallExecutor(GuardrailEnforcer enforcer) {
       Perform request, AppliedGuardrails guardrails, Function<Perform, Outcome> executor) {
     if (request.mode() == Perform.Mode.PROBE && !request.carriesReport()) {
       // A probe for a pseudonym would find nothing, and the call would be sent a second time.
-      var probe = enforcer.reveal(request.run(), guardrails, request.arguments());
       Outcome found =
-          probe.refusal().isPresent()
-              ? new Outcome.Unknown(
-                  "The probe was not sent, because a pseudonym could not be resolved.")
-              : executor.apply(request.withArguments(probe.arguments()));
+          enforcer.refusePseudonyms(request.run(), guardrails, request.arguments()).isPresent()
+              ? new Outcome.Unknown("The probe was not sent, because its call has a pseudonym.")
+              : executor.apply(request);
       return inspectResult(request, guardrails, found, Optional.empty());
     }
     if (request.hasToolOfKind(ClientTool.ANSWER_KIND) || request.carriesReport()) {
       return inspectResult(request, guardrails, executor.apply(request), Optional.empty());
     }
+    Optional<Outcome.Failed> refusal =
+        enforcer.refusePseudonyms(request.run(), guardrails, request.arguments());
+    if (refusal.isPresent()) {
+      return toResult(request, refusal.get(), Optional.empty());
+    }
+    List<SensitiveValue> revealed;
+    try {
+      revealed = enforcer.findRevealed(request.run(), guardrails);
+    } catch (TimeoutException | ExecutionException e) {
+      return toResult(
+          request, GuardrailEnforcer.storeUnavailable(request.run(), e), Optional.empty());
+    }
     var inspection =
-        enforcer.inspect(request.run(), GuardrailStage.ARGUMENTS, guardrails, request.arguments());
+        enforcer.inspectArguments(request.run(), guardrails, request.arguments(), revealed);
     if (!inspection.passed()) {
       Outcome refused = GuardrailRefusals.toOutcome(inspection.report(), inspection.reason());
       return new Performed(request.key(), request.attempt(), refused, inspection.report());
     }
-    var revealed = enforcer.reveal(request.run(), guardrails, inspection.content());
-    if (revealed.refusal().isPresent()) {
-      return toResult(request, revealed.refusal().get(), inspection.report());
-    }
-    Outcome outcome = executor.apply(request.withArguments(revealed.arguments()));
+    Outcome outcome = executor.apply(request.withArguments(inspection.content()));
     // A client tool has no result yet.
     return request.hasToolOfKind(ClientTool.KIND) || request.hasToolOfKind(LocalToolCall.KIND)
         ? toResult(request, outcome, inspection.report())

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.collect.ImmutableBiMap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.signalbox.agents.guardrail.AppliedCheck;
 import io.signalbox.agents.guardrail.DetectorDescriptor;
 import io.signalbox.agents.guardrail.DetectorRegistry;
@@ -24,6 +25,7 @@ import io.signalbox.protocol.guardrail.PseudonymStore.SensitiveValue;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.text.pii.PseudonymText;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
@@ -38,7 +40,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -134,6 +135,23 @@ public final class GuardrailEnforcer {
         run, stage, guardrails, content, values -> assign(run, Optional.empty(), values));
   }
 
+  /**
+   * Inspects the arguments of a call. A value that their target may get is not redacted.
+   *
+   * @param revealed the values that the gate may have restored
+   */
+  Inspection inspectArguments(
+      RunId run, AppliedGuardrails guardrails, JsonNode arguments, List<SensitiveValue> revealed) {
+    return inspect(
+        run,
+        GuardrailStage.ARGUMENTS,
+        guardrails,
+        arguments,
+        new GuardrailEvaluator.Revealed(
+            it -> guardrails.reveals(guardrails.where().target(), it), revealed),
+        values -> assign(run, Optional.empty(), values));
+  }
+
   /** Inspects a message to an agent. Its run keeps the values under the session's pseudonyms. */
   public Inspection inspectMessage(
       RunId run, SessionId session, AppliedGuardrails guardrails, JsonNode content) {
@@ -194,6 +212,16 @@ public final class GuardrailEnforcer {
       AppliedGuardrails guardrails,
       JsonNode content,
       Function<Set<SensitiveValue>, Optional<Map<SensitiveValue, String>>> pseudonymsOf) {
+    return inspect(run, stage, guardrails, content, GuardrailEvaluator.Revealed.NONE, pseudonymsOf);
+  }
+
+  private Inspection inspect(
+      RunId run,
+      GuardrailStage stage,
+      AppliedGuardrails guardrails,
+      JsonNode content,
+      GuardrailEvaluator.Revealed revealed,
+      Function<Set<SensitiveValue>, Optional<Map<SensitiveValue, String>>> pseudonymsOf) {
     if (!guardrails.inspects(stage)) {
       return new Inspection(content, Optional.empty(), "");
     }
@@ -207,7 +235,12 @@ public final class GuardrailEnforcer {
     InspectedFiles files = InspectedFiles.of(stage, guardrails, content);
     var evaluation =
         evaluator.evaluate(
-            run, stage, applied, files.content(), files.hasUnreadable(this::skipsFilesOf));
+            run,
+            stage,
+            applied,
+            files.content(),
+            files.hasUnreadable(this::skipsFilesOf),
+            revealed);
     JsonNode redacted = content;
     // A held result is delivered as it is stored, so it is redacted before the approval.
     boolean isKept =
@@ -283,35 +316,42 @@ public final class GuardrailEnforcer {
   }
 
   /**
-   * The arguments with the original values that their tool may see.
-   *
-   * @param refusal present if such a value is missing, so that the call must not be sent
+   * Refuses arguments that have a pseudonym in place of a value which their target may get. The
+   * gate has restored all such values, unless a node of release 0.7 has decided the call.
    */
-  record Revealed(JsonNode arguments, Optional<Outcome.Failed> refusal) {}
-
-  Revealed reveal(RunId run, AppliedGuardrails guardrails, JsonNode arguments) {
+  Optional<Outcome.Failed> refusePseudonyms(
+      RunId run, AppliedGuardrails guardrails, JsonNode arguments) {
     if (!guardrails.revealsToTarget()) {
-      return new Revealed(arguments, Optional.empty());
+      return Optional.empty();
     }
-    Predicate<String> isRevealed =
-        it -> guardrails.reveals(guardrails.where().target(), PseudonymStore.kindOf(it));
-    var wanted =
-        Redactor.findCopies(arguments).stream().filter(isRevealed).collect(Collectors.toSet());
+    Set<String> copies =
+        Set.copyOf(Sets.filter(PseudonymText.findCopies(arguments), guardrails::revealsValueOf));
     try {
-      var values =
-          Maps.transformValues(await(pseudonyms.resolve(run, wanted)), SensitiveValue::value);
-      JsonNode restored = Redactor.restore(arguments, values);
-      var unresolved =
-          Redactor.findUnresolved(restored, values.keySet()).stream().filter(isRevealed);
-      return new Revealed(restored, unresolved.findFirst().map(GuardrailRefusals::unresolved));
+      Set<String> issued = await(pseudonyms.resolve(run, copies)).keySet();
+      return PseudonymText.findUnresolved(arguments, issued).stream()
+          .filter(copies::contains)
+          .findFirst()
+          .map(GuardrailRefusals::unresolved);
     } catch (TimeoutException | ExecutionException e) {
-      LOG.warn("Could not resolve the pseudonyms of run {}. The call is not sent.", run, e);
-      String detail =
-          "The call was not sent, because the pseudonym store did not respond. Retry later.";
-      return new Revealed(
-          arguments,
-          Optional.of(GuardrailRefusals.unavailable(detail, GuardrailRefusals.PSEUDONYM_RULE)));
+      return Optional.of(storeUnavailable(run, e));
     }
+  }
+
+  /** Returns the stored values that the call's target may get, if a check could find them. */
+  List<SensitiveValue> findRevealed(RunId run, AppliedGuardrails guardrails)
+      throws TimeoutException, ExecutionException {
+    return guardrails.revealsToTarget() && guardrails.inspects(GuardrailStage.ARGUMENTS)
+        ? List.copyOf(
+            Maps.filterKeys(await(pseudonyms.findAll(List.of(run))), guardrails::revealsValueOf)
+                .values())
+        : List.of();
+  }
+
+  static Outcome.Failed storeUnavailable(RunId run, Exception cause) {
+    LOG.warn("Could not read the pseudonyms of run {}. The call is not sent.", run, cause);
+    return GuardrailRefusals.unavailable(
+        "The call was not sent, because the pseudonym store did not respond. Retry later.",
+        PseudonymText.RULE);
   }
 
   /**

@@ -6,6 +6,7 @@ import io.signalbox.protocol.guardrail.GuardrailFinding;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.text.pii.PseudonymText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -15,9 +16,6 @@ import java.util.regex.Pattern;
  * Builds the outcome of a call or message that a guardrail stops. The gateway itself refuses it.
  */
 public final class GuardrailRefusals {
-  /** The rule that refuses a call with a pseudonym in place of a value that its tool needs. */
-  public static final String PSEUDONYM_RULE = "guardrail:pseudonym";
-
   private static final Optional<Duration> RETRY_AFTER = Optional.of(Duration.ofSeconds(2));
 
   private GuardrailRefusals() {}
@@ -37,10 +35,7 @@ public final class GuardrailRefusals {
   }
 
   static Outcome.Failed unresolved(String pseudonym) {
-    return notAllowed(
-        "The call was not sent, because the real value of the placeholder %s cannot be restored. Read or ask for the value again, and copy its placeholder exactly, with the brackets."
-            .formatted(pseudonym),
-        PSEUDONYM_RULE);
+    return notAllowed(PseudonymText.explain(pseudonym), PseudonymText.RULE);
   }
 
   static Outcome.Failed unavailable(String detail, String rule) {

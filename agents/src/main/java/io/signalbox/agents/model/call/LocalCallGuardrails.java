@@ -3,9 +3,7 @@ package io.signalbox.agents.model.call;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
-import io.signalbox.agents.guardrail.Redactor;
 import io.signalbox.agents.guardrail.enforcement.GuardedCallExecutor;
-import io.signalbox.agents.guardrail.enforcement.GuardrailRefusals;
 import io.signalbox.agents.guardrail.enforcement.LocalCallInspector;
 import io.signalbox.agents.guardrail.enforcement.LocalClient;
 import io.signalbox.agents.guardrail.enforcement.MessageInspector;
@@ -19,6 +17,7 @@ import io.signalbox.protocol.job.CallerAction;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.local.LocalCallDecision;
 import io.signalbox.protocol.local.LocalToolCall;
+import io.signalbox.text.pii.PseudonymText;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -112,11 +111,11 @@ record LocalCallGuardrails(
           || lacksValue(call)
           || restore(before.get(i)).filter(it -> !it.equals(call.arguments())).isPresent()
           || (guards.redacts()
-              && Redactor.findPseudonyms(call.arguments()).stream().anyMatch(isLost))) {
+              && PseudonymText.findPseudonyms(call.arguments()).stream().anyMatch(isLost))) {
         denials.put(
             i,
             LocalCallDecision.deny(
-                call.id(), GuardrailRefusals.PSEUDONYM_RULE, call.defect().orElse(UNRESTORED)));
+                call.id(), PseudonymText.RULE, call.defect().orElse(UNRESTORED)));
       } else if (call.arguments().toString().contains(MessageInspector.NOTICE_START)
           && isLost.test(MessageInspector.NOTICE_START)) {
         denials.put(i, LocalCallDecision.deny(call.id(), NOTICE_RULE, COPIED_NOTICE));
@@ -146,7 +145,7 @@ record LocalCallGuardrails(
 
   /** A tool that {@code reveal} lists gets no pseudonym, not even one that its client has sent. */
   private boolean lacksValue(LocalToolCall call) {
-    return Redactor.findUnresolved(call.arguments(), originals.keySet()).stream()
+    return PseudonymText.findUnresolved(call.arguments(), originals.keySet()).stream()
         .anyMatch(
             it ->
                 originals.containsKey(it)
@@ -160,7 +159,7 @@ record LocalCallGuardrails(
             || call.defect().isPresent()
             || client.mayForward(call.qualifiedName())
         ? Optional.empty()
-        : Optional.of(Redactor.restore(call.arguments(), originals))
+        : Optional.of(PseudonymText.restore(call.arguments(), originals))
             .filter(it -> !it.equals(call.arguments()));
   }
 

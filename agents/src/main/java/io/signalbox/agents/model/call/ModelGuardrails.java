@@ -3,7 +3,6 @@ package io.signalbox.agents.model.call;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
-import io.signalbox.agents.guardrail.Redactor;
 import io.signalbox.agents.guardrail.content.ModelDocument;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.agents.guardrail.enforcement.GuardrailRefusals;
@@ -25,6 +24,7 @@ import io.signalbox.protocol.local.ToolLocation;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer;
+import io.signalbox.text.pii.PseudonymText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -187,7 +187,7 @@ final class ModelGuardrails {
     boolean isPlan =
         context.reference().isEmpty()
             && context.call().guards().filter(it -> !it.where().agent().isEmpty()).isPresent();
-    return isPlan ? (ObjectNode) Redactor.restore(response, input.originals()) : response;
+    return isPlan ? (ObjectNode) PseudonymText.restore(response, input.originals()) : response;
   }
 
   Checked<ObjectNode> checkResponse(ModelCallContext context, ObjectNode response) {

@@ -96,6 +96,10 @@ public record PolicyRequest(
     return copy(it -> it.history = actions);
   }
 
+  PolicyRequest withArguments(JsonNode others) {
+    return copy(it -> it.arguments = others);
+  }
+
   /** Returns a copy with the given facts. */
   public PolicyRequest withFacts(CallFacts known) {
     return copy(it -> it.facts = known);
@@ -261,7 +265,7 @@ public record PolicyRequest(
         it.requester,
         it.run,
         tool,
-        arguments,
+        it.arguments,
         it.taintContext,
         granted,
         at,
@@ -276,6 +280,7 @@ public record PolicyRequest(
   private final class Copy {
     Requester requester = requester();
     Run run = run();
+    JsonNode arguments = arguments();
     Optional<TaintContext> taintContext = taintContext();
     List<JsonNode> earlierCalls = earlierCalls();
     Optional<LocalTarget> local = local();

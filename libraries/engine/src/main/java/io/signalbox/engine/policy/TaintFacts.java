@@ -71,6 +71,16 @@ public final class TaintFacts {
     return request.withEvidence(evidence.withPlans(review.reports()));
   }
 
+  /**
+   * Returns the request with its restored arguments. The agent has read their pseudonyms, so the
+   * evidence remains that of the arguments which it wrote.
+   */
+  public static PolicyRequest withRestored(PolicyRequest written, JsonNode arguments) {
+    return arguments.equals(written.arguments())
+        ? written
+        : of(written).map(written::withEvidence).orElse(written).withArguments(arguments);
+  }
+
   /** Returns the note that a local call gets for its evidence if the tenant has no taint rule. */
   public static Optional<String> toNote(TaintEvidence evidence) {
     var steered = new PolicyCheckResult.Note(TaintCheck.RULE, TaintCheck.describe(evidence));

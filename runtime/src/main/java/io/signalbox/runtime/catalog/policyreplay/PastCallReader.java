@@ -16,6 +16,7 @@ import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.local.LocalCallFacts;
 import io.signalbox.protocol.run.CallTimeline;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.TaskCall;
@@ -394,7 +395,9 @@ final class PastCallReader {
    * Reads a refused call of a workflow task. Old journals only have the arguments of direct calls.
    */
   private void readDecision(RunEvent.CallJudged it, Moment moment, RunStartInfo startInfo) {
-    decidingRules.putIfAbsent(it.id(), it.rule());
+    if (!it.rule().equals(HoldReason.FACTS_RULE)) {
+      decidingRules.putIfAbsent(it.id(), it.rule());
+    }
     if (it.facts().isPresent() && !facts.containsKey(it.id())) {
       facts.put(it.id(), new CallFacts.Read(results.removeAll(it.id())));
       if (it.verdict().equals("refused")) {

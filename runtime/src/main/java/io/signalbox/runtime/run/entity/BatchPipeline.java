@@ -50,7 +50,8 @@ import org.apache.pekko.persistence.typed.javadsl.ReplyEffect;
  *       InternalRunCommand.DependenciesLoaded}), and any blobs ({@link
  *       InternalRunCommand.BlobsFetched}).
  *   <li>The interpreter, a pure function, turns the state and the inputs into events. A batch that
- *       concerns the record of actions is decided again within its claim.
+ *       concerns the record of actions is decided again within its claim, and one that restores
+ *       pseudonyms once their values are loaded.
  *   <li>Large values are stored as blobs ({@link InternalRunCommand.BlobsStored}), and then the row
  *       that refers to them.
  *   <li>Only now does anything become visible: the pipeline executes the effects, replies to the
@@ -232,8 +233,14 @@ final class BatchPipeline {
     if (dependencies.slowDecisions().shouldOffload(pinned.digest(), cpuUsage)) {
       first = dependencies.slowDecisions().decide(run.tenant(), pinned.digest(), cpuUsage, decide);
     } else {
-      DecidedBatch decided =
-          dependencies.slowDecisions().runInline(pinned.digest(), cpuUsage, decide);
+      DecidedBatch decided;
+      try {
+        decided = dependencies.slowDecisions().runInline(pinned.digest(), cpuUsage, decide);
+      } catch (BatchPseudonyms.NotLoadedException _) {
+        phase = phase.decisionStarted();
+        loadPseudonyms();
+        return EFFECTS.noReply();
+      }
       if (decided.actions().size() == 0) {
         return onDecided(persisted, decided);
       }
@@ -250,7 +257,29 @@ final class BatchPipeline {
     return EFFECTS.noReply();
   }
 
+  /** The decision remains in progress meanwhile, so that no other batch begins. */
+  private void loadPseudonyms() {
+    Set<String> missing = entity.batchProcessor.pseudonyms().takeMissing();
+    entity.context.pipeToSelf(
+        dependencies.pseudonyms().resolve(run, missing),
+        (values, failure) ->
+            failure == null
+                ? new InternalRunCommand.PseudonymsLoaded(missing, values)
+                : new InternalRunCommand.DecisionFailed(StageFailures.unwrap(failure)));
+  }
+
+  ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onPseudonymsLoaded(
+      PersistedRun persisted, InternalRunCommand.PseudonymsLoaded loaded) {
+    phase = phase.decisionEnded();
+    entity.batchProcessor.pseudonyms().add(loaded.pseudonyms(), loaded.values());
+    return flush(persisted);
+  }
+
   void onDecisionFailed(Throwable reason) {
+    if (reason instanceof BatchPseudonyms.NotLoadedException) {
+      loadPseudonyms();
+      return;
+    }
     if (reason instanceof Error error) {
       throw error; // This ends the process, as it would have on the actor's own thread.
     }
@@ -258,12 +287,13 @@ final class BatchPipeline {
       throw new IllegalStateException("An event batch could not be decided.", reason);
     }
     phase = phase.decisionEnded();
-    retryLater(reason, "record of actions is");
+    retryLater(reason, "record of actions or the pseudonym store is");
   }
 
   ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onDecided(
       PersistedRun persisted, DecidedBatch decided) {
     phase = phase.decisionEnded();
+    entity.batchProcessor.pseudonyms().clear();
     entity.queue.removeFirst(decided.handled().size());
     if (decided.written().isEmpty()) {
       entity.calls.markJournalled(decided.handled());

@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.entity;
 
 import io.signalbox.engine.policy.tenant.TenantRules;
 import io.signalbox.engine.run.action.ActionLedger;
+import io.signalbox.engine.run.interpreter.RunInterpreter;
 import io.signalbox.engine.run.interpreter.decision.RunBounds;
 import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.engine.run.state.RunState;
@@ -28,7 +29,8 @@ import org.apache.pekko.actor.typed.ActorRef;
  * Decides the queued inputs as one event batch, bounded in events, bytes and time. Remaining inputs
  * form the next batch. It does not change the run, so it may run on any thread while the run waits.
  */
-record BatchProcessor(RunId run, RunDependencies dependencies, RunBlobCache blobCache) {
+record BatchProcessor(
+    RunId run, RunDependencies dependencies, RunBlobCache blobCache, BatchPseudonyms pseudonyms) {
   private static final long MAX_NANOS = Duration.ofMillis(50).toNanos();
 
   /** An input and the caller that waits for its result, if any. */
@@ -105,7 +107,8 @@ record BatchProcessor(RunId run, RunDependencies dependencies, RunBlobCache blob
     BooleanSupplier isFull =
         () ->
             System.nanoTime() - startNanos > MAX_NANOS || actions.size() >= ActionStore.MAX_CLAIMS;
-    RunBounds bounds = dependencies.interpreter().bounds();
+    RunInterpreter interpreter = dependencies.interpreter().withPseudonyms(pseudonyms::find);
+    RunBounds bounds = interpreter.bounds();
     TenantRules rules = dependencies.tenantRules().current(run.tenant());
     List<RunEvent> events = new ArrayList<>();
     List<RunInput> handled = new ArrayList<>();
@@ -115,10 +118,7 @@ record BatchProcessor(RunId run, RunDependencies dependencies, RunBlobCache blob
     boolean unfinished = false;
     for (PendingInput pending : queue) {
       var input = blobCache.resolve(pending.input());
-      var decision =
-          dependencies
-              .interpreter()
-              .decide(run, definition, rules, state, input, now, isFull, actions);
+      var decision = interpreter.decide(run, definition, rules, state, input, now, isFull, actions);
       state = decision.state();
       events.addAll(decision.events());
       handled.add(pending.input());
@@ -137,6 +137,7 @@ record BatchProcessor(RunId run, RunDependencies dependencies, RunBlobCache blob
         break;
       }
     }
+    pseudonyms.requireLoaded();
     return new DecidedBatch(
         events.isEmpty()
             ? Optional.empty()

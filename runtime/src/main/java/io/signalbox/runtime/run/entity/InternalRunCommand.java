@@ -11,6 +11,7 @@ import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.blob.JsonBlob;
 import io.signalbox.protocol.calllog.LoggedCall;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.guardrail.PseudonymStore.SensitiveValue;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
@@ -83,6 +84,10 @@ sealed interface InternalRunCommand extends RunCommand {
 
   /** The blobs that the run needs in order to decide. */
   record BlobsFetched(Map<BlobReference, JsonNode> values) implements InternalRunCommand {}
+
+  /** The values that the run has stored for the pseudonyms which a decision has asked for. */
+  record PseudonymsLoaded(Set<String> pseudonyms, Map<String, SensitiveValue> values)
+      implements InternalRunCommand {}
 
   /** The result of storing the blobs of the decided batch. */
   record BlobsStored(Optional<Throwable> failure) implements InternalRunCommand {}

@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.entity;
 import io.signalbox.engine.run.interpreter.RunInterpreter;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.event.EventCommand;
+import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.recording.ReplayStore;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -40,6 +41,7 @@ public record RunDependencies(
     RunJournalReader journal,
     ReplayStore replays,
     ActionStore actions,
+    PseudonymStore pseudonyms,
     SlowDecisionExecutor slowDecisions,
     CrashLoopDetector crashLoopDetector,
     RunMemoryAccounting memoryAccounting,

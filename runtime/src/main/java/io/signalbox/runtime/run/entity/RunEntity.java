@@ -363,6 +363,7 @@ public final class RunEntity
       case InternalRunCommand.Flush _ -> pipeline.flush(persisted);
       case InternalRunCommand.DependenciesLoaded ready -> pipeline.onLoaded(persisted, ready);
       case InternalRunCommand.BlobsFetched fetched -> pipeline.onBlobsFetched(persisted, fetched);
+      case InternalRunCommand.PseudonymsLoaded it -> pipeline.onPseudonymsLoaded(persisted, it);
       case InternalRunCommand.BatchDecided batch -> pipeline.onDecided(persisted, batch.decided());
       case InternalRunCommand.BlobsStored stored ->
           pipeline.onBlobsStored(persisted, stored.failure());

@@ -101,7 +101,7 @@ final class RunEntityComponents {
             run.tenant(),
             dependencies.blobs(),
             batch -> cipher.encrypt(batch, batch.previous().isEmpty()));
-    this.batchProcessor = new BatchProcessor(run, dependencies, blobCache);
+    this.batchProcessor = new BatchProcessor(run, dependencies, blobCache, new BatchPseudonyms());
     this.queue =
         new RunInputQueue(
             dependencies.settings().maxArrived(), () -> self.tell(new InternalRunCommand.Flush()));

@@ -10,6 +10,7 @@ import io.signalbox.engine.run.interpreter.agent.PeerDescriptions;
 import io.signalbox.engine.run.interpreter.agent.SenderTools;
 import io.signalbox.engine.run.interpreter.agent.TaintSources;
 import io.signalbox.engine.run.interpreter.authorization.ApprovalRequester;
+import io.signalbox.engine.run.interpreter.authorization.PseudonymRestorer;
 import io.signalbox.engine.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.engine.run.interpreter.call.CallRefuser;
 import io.signalbox.engine.run.interpreter.call.CallSender;
@@ -281,7 +282,8 @@ record LeafTaskHandler(
   }
 
   private void beginToolCall(TaskExecution execution, String name, JsonNode computed) {
-    JsonNode arguments = repairs().prepare(execution, CallKind.TOOL, name, computed).orElse(null);
+    JsonNode restored = PseudonymRestorer.of(context, execution, name).restore(computed);
+    JsonNode arguments = repairs().prepare(execution, CallKind.TOOL, name, restored).orElse(null);
     if (arguments == null) {
       return;
     }
@@ -289,7 +291,11 @@ record LeafTaskHandler(
         RunCallers.reaches(context, execution, context.rules().reach().idOfTool(name))
             ? policies.decide(execution, "", name, arguments)
             : new PolicyDecision.Refused("tool-known", "there is no tool named " + name);
-    policies.recordDecision(execution, "", name, arguments, decision);
+    if (arguments.equals(restored) && !restored.equals(computed)) {
+      policies.recordWritten(execution, name, computed, decision);
+    } else {
+      policies.recordDecision(execution, "", name, arguments, decision);
+    }
     toolCalls.begin(execution, decision, arguments);
   }
 }

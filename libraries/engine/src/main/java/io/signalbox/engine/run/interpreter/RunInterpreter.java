@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -32,8 +33,22 @@ import java.util.function.Predicate;
  * and time. It reads no clock or network, and never throws because of a definition or a caller.
  *
  * @param secretExists tests whether a secret of this name currently exists
+ * @param pseudonyms finds the value that the run has stored for a pseudonym
  */
-public record RunInterpreter(RunBounds bounds, Predicate<String> secretExists) {
+public record RunInterpreter(
+    RunBounds bounds,
+    Predicate<String> secretExists,
+    Function<String, Optional<String>> pseudonyms) {
+
+  /** Creates an interpreter that knows the value of no pseudonym. */
+  public RunInterpreter(RunBounds bounds, Predicate<String> secretExists) {
+    this(bounds, secretExists, _ -> Optional.empty());
+  }
+
+  /** Returns a copy for a run that has these values behind its pseudonyms. */
+  public RunInterpreter withPseudonyms(Function<String, Optional<String>> values) {
+    return new RunInterpreter(bounds, secretExists, values);
+  }
 
   /** The events to journal, their heap size, the state after them, and possibly a refusal. */
   public record Decision(
@@ -105,7 +120,7 @@ public record RunInterpreter(RunBounds bounds, Predicate<String> secretExists) {
     BiFunction<TenantRules, BooleanSupplier, DecisionContext> contexts =
         (it, yields) ->
             new DecisionContext(
-                run, limited, it, bounds, secretExists, state, now, yields, actions);
+                run, limited, it, bounds, secretExists, pseudonyms, state, now, yields, actions);
     return Expressions.withNow(
         now,
         () -> {

@@ -498,6 +498,7 @@ class RetryRulesTest {
             run.rules(),
             RunBounds.STANDARD,
             _ -> true,
+            _ -> Optional.empty(),
             run.state,
             run.now,
             () -> false,

@@ -261,6 +261,12 @@ public final class RunSimulator {
     return this;
   }
 
+  /** With these values behind the run's pseudonyms. */
+  RunSimulator pseudonyms(Map<String, String> values) {
+    interpreter = interpreter.withPseudonyms(it -> Optional.ofNullable(values.get(it)));
+    return this;
+  }
+
   /** With these secrets and no others. */
   RunSimulator secrets(String... there) {
     interpreter = new RunInterpreter(interpreter.bounds(), List.of(there)::contains);

@@ -44,6 +44,12 @@ public final class GuardrailSelector {
     return select(rules, state, location(rules, state, agent(state, id), target), cleared);
   }
 
+  /** Returns the guardrails for a call that need not be journalled yet. */
+  public static Optional<AppliedGuardrails> forTarget(
+      TenantRules rules, RunState state, String agent, String target) {
+    return select(rules, state, location(rules, state, agent, target), false);
+  }
+
   /** Returns the guardrails for a call that is being sent. */
   public static Optional<AppliedGuardrails> forDispatch(
       TenantRules rules, RunState state, RunEvent.CallDispatched call) {
@@ -151,7 +157,7 @@ public final class GuardrailSelector {
   }
 
   /** Returns the requesting agent, or an empty string. */
-  private static String agent(RunState state, long id) {
+  public static String agent(RunState state, long id) {
     TaskExecution execution = state.live().get(id);
     if (execution == null || execution.asked().isEmpty()) {
       return execution != null && execution.work() instanceof TaskState.Abandoned it
@@ -176,8 +182,7 @@ public final class GuardrailSelector {
       TaskExecution agent,
       String name,
       RunInput.ToolRequested toolCall) {
-    Optional<AppliedGuardrails> guards =
-        select(rules, state, location(rules, state, name, toolCall.tool()), false);
+    Optional<AppliedGuardrails> guards = forTarget(rules, state, name, toolCall.tool());
     for (Guardrail rule : guards.map(AppliedGuardrails::rules).orElse(List.of())) {
       for (GuardrailCheck check : rule.checks()) {
         if (check.detector().equals("loop")

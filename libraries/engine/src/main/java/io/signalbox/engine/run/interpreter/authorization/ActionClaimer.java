@@ -201,6 +201,7 @@ public record ActionClaimer(DecisionContext context) {
     if (key.isPresent()) {
       return !key.get().equals(context.keyOf(execution.orElseThrow()));
     }
+    var restorer = new PseudonymRestorer(context, agent, tool);
     return agent.isEmpty()
         ? execution
             .flatMap(it -> AttemptHistory.findOpen(context.state(), it))
@@ -211,8 +212,9 @@ public record ActionClaimer(DecisionContext context) {
             .filter(it -> execution.isEmpty() || it.open().isPresent())
             .anyMatch(
                 it ->
-                    it.sentArguments().equals(arguments)
-                        || (execution.isEmpty() && it.asked().arguments().equals(arguments)));
+                    restorer.restore(it.sentArguments()).equals(arguments)
+                        || (execution.isEmpty()
+                            && restorer.restore(it.asked().arguments()).equals(arguments)));
   }
 
   private Stream<CallRecord> earlierAttempts(TaskExecution parent, String agent, String tool) {

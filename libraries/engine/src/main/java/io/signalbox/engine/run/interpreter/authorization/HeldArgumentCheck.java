@@ -15,7 +15,7 @@ public final class HeldArgumentCheck {
   /** The rule of a local call that is denied because of its arguments. */
   static final String RULE = "arguments-invalid";
 
-  /** A guardrail's pseudonym is replaced with its value only when the call is sent. */
+  /** An edit may have a pseudonym, which is replaced with its value at the gate. */
   private static final Predicate<String> HAS_PSEUDONYM = ActionDeclaration.PSEUDONYM.asPredicate();
 
   private HeldArgumentCheck() {}

@@ -36,6 +36,7 @@ import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.job.CallerAction;
 import io.signalbox.protocol.local.TaintEvidence;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.ShownContent;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -117,8 +118,16 @@ public record ToolCallAuthorizer(DecisionContext context) {
 
   /** Returns the decision on a lookup that the gateway makes with an agent's rights. */
   public PolicyDecision decideLookup(String agent, ProposedCall lookup) {
+    String tool = lookup.tool().name();
     return PolicyEngine.decide(
-        policyRequest(agent, lookup.tool().name(), lookup.arguments(), Optional.empty(), Set.of()));
+        restore(agent, policyRequest(agent, tool, lookup.arguments(), Optional.empty(), Set.of())));
+  }
+
+  /** Returns the request with the values that will be sent in place of their pseudonyms. */
+  private PolicyRequest restore(String agent, PolicyRequest written) {
+    var restorer = new PseudonymRestorer(context, agent, written.tool());
+    return TaintFacts.withRestored(written, restorer.restore(written.arguments()))
+        .withEarlierCalls(written.earlierCalls().stream().map(restorer::restore).toList());
   }
 
   /** Returns whether the decision on this call depends on earlier actions. */
@@ -138,10 +147,11 @@ public record ToolCallAuthorizer(DecisionContext context) {
   public PolicyDecision decideAgentCall(
       TaskExecution caller, TaskState.Calling call, RunInput.ToolRequested request) {
     List<JsonNode> earlier = new AgentRetryHandler(context).findReworded(caller, request);
-    PolicyRequest planned =
+    PolicyRequest written =
         new AgentTaskPlans(context.rules(), context.state(), caller)
-            .applyTo(withFacts(agentRequest(caller, call, request), context.nextSeq()))
+            .applyTo(agentRequest(caller, call, request))
             .withEarlierCalls(earlier.stream().limit(MAX_EARLIER_CALLS).toList());
+    PolicyRequest planned = withFacts(restore(call.target(), written), context.nextSeq());
     PolicyDecision decision = actions().decide(planned, context.nextSeq(), caller);
     if (!(decision instanceof PolicyDecision.Held held) || !isAttended(caller)) {
       return decision;
@@ -195,10 +205,48 @@ public record ToolCallAuthorizer(DecisionContext context) {
       String tool,
       JsonNode arguments,
       PolicyDecision decision) {
-    if (decision instanceof PolicyDecision.Refused
-        || facts(execution, tool, arguments).filter(it -> !it.findDue().isEmpty()).isEmpty()) {
+    if (!awaitsFacts(execution, tool, arguments, decision)) {
       recordDecision(execution, agent, tool, arguments, decision, Optional.empty());
     }
+  }
+
+  private boolean awaitsFacts(
+      TaskExecution execution, String tool, JsonNode written, PolicyDecision decision) {
+    JsonNode arguments = PseudonymRestorer.of(context, execution, tool).restore(written);
+    return !(decision instanceof PolicyDecision.Refused)
+        && facts(execution, tool, arguments).filter(it -> !it.findDue().isEmpty()).isPresent();
+  }
+
+  /**
+   * Records the decision on a task's call with the pseudonyms that the task wrote. Every later
+   * event has their values, which a replay of the run cannot compute.
+   */
+  public void recordWritten(
+      TaskExecution execution, String tool, JsonNode written, PolicyDecision decision) {
+    boolean isOpen = awaitsFacts(execution, tool, written, decision);
+    context.record(
+        new RunEvent.CallJudged(
+            execution.id(),
+            execution.task(),
+            tool,
+            isOpen ? "held" : verdictOf(decision),
+            isOpen ? HoldReason.FACTS_RULE : decision.rule(),
+            isOpen ? List.of() : notesOf(decision),
+            Optional.of(written),
+            Optional.empty(),
+            Optional.empty()));
+  }
+
+  private static String verdictOf(PolicyDecision decision) {
+    return switch (decision) {
+      case PolicyDecision.Allowed _ -> "allowed";
+      case PolicyDecision.Held _ -> "held";
+      case PolicyDecision.Refused _ -> "refused";
+    };
+  }
+
+  private static List<String> notesOf(PolicyDecision decision) {
+    return decision.notes().stream().map(it -> it.rule() + " " + it.text()).toList();
   }
 
   /** Records a decision with the values of the facts that it has read. */
@@ -214,20 +262,14 @@ public record ToolCallAuthorizer(DecisionContext context) {
         || facts.isPresent()
         || decision.rule().startsWith("policy:")
         || !decision.notes().isEmpty()) {
-      String decisionName =
-          switch (decision) {
-            case PolicyDecision.Allowed _ -> "allowed";
-            case PolicyDecision.Held _ -> "held";
-            case PolicyDecision.Refused _ -> "refused";
-          };
       context.record(
           new RunEvent.CallJudged(
               execution.id(),
               execution.task(),
               tool,
-              decisionName,
+              verdictOf(decision),
               decision.rule(),
-              decision.notes().stream().map(it -> it.rule() + " " + it.text()).toList(),
+              notesOf(decision),
               workflowRefused ? Optional.of(arguments) : Optional.empty(),
               Optional.empty(),
               facts));
@@ -346,12 +388,13 @@ public record ToolCallAuthorizer(DecisionContext context) {
               .orElseGet(() -> action.define(tool, arguments));
       return new DeclaredApproval(context, job)
           .addTo(
-              actions().decide(withFacts(request.asAction(function), number), number, job),
+              actions()
+                  .decide(withFacts(restore("", request).asAction(function), number), number, job),
               granted,
               action::approval);
     }
     return JobToolDetails.read(details).child().isPresent()
         ? ChangedEffectCheck.decideChildRun(request)
-        : actions().decide(withFacts(request, number), number, job);
+        : actions().decide(withFacts(restore("", request), number), number, job);
   }
 }

@@ -12,6 +12,7 @@ import io.signalbox.engine.run.interpreter.authorization.ApprovedTools;
 import io.signalbox.engine.run.interpreter.authorization.CurrentConditions;
 import io.signalbox.engine.run.interpreter.authorization.FactSupplier;
 import io.signalbox.engine.run.interpreter.authorization.HeldArgumentCheck;
+import io.signalbox.engine.run.interpreter.authorization.PseudonymRestorer;
 import io.signalbox.engine.run.interpreter.authorization.StandingGrantMatcher;
 import io.signalbox.engine.run.interpreter.call.CallJudge.Judgement;
 import io.signalbox.engine.run.interpreter.call.OutgoingCall.Continuation;
@@ -81,9 +82,10 @@ public record CallGate(
 
   /** Journals a lookup, and sends it unless the decision refuses it. */
   void lookUp(ToolLookups lookups, CallFacts.Lookup lookup, String rule, PolicyDecision decision) {
-    send(
-        lookups.request(lookup, rule),
-        OutgoingCall.ofTool(lookup.tool(), lookup.arguments(), Optional.of(decision)));
+    TaskExecution execution = lookups.request(lookup, rule);
+    JsonNode arguments =
+        PseudonymRestorer.of(context, execution, lookup.tool()).restore(lookup.arguments());
+    send(execution, OutgoingCall.ofTool(lookup.tool(), arguments, Optional.of(decision)));
   }
 
   /**
@@ -93,10 +95,11 @@ public record CallGate(
    */
   void send(
       TaskExecution caller,
-      OutgoingCall request,
+      OutgoingCall written,
       Preparation preparation,
       Predicate<TaskState.Calling> resumes) {
     TaskExecution execution = context.state().get(caller.id());
+    OutgoingCall request = judge.restore(execution, written);
     Optional<Judgement> decided = judge.decide(execution, request);
     Optional<FactSupplier> facts = decided.flatMap(it -> judge.facts(execution, request, it));
     if (facts.isPresent()

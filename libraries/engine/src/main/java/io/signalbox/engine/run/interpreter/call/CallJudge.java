@@ -11,6 +11,7 @@ import io.signalbox.engine.policy.delegation.ModelCallPermissionCheck;
 import io.signalbox.engine.run.interpreter.authorization.ApprovedTools;
 import io.signalbox.engine.run.interpreter.authorization.CurrentConditions;
 import io.signalbox.engine.run.interpreter.authorization.FactSupplier;
+import io.signalbox.engine.run.interpreter.authorization.PseudonymRestorer;
 import io.signalbox.engine.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.engine.run.interpreter.decision.AccountSelector;
 import io.signalbox.engine.run.interpreter.decision.DecisionContext;
@@ -58,8 +59,31 @@ public record CallJudge(DecisionContext context, ToolCallAuthorizer policies) {
    */
   record Judgement(PolicyDecision decision, JsonNode arguments, Set<String> granted) {}
 
+  /**
+   * Returns the call as it would be sent. A new call has its values already, but an edit or a call
+   * that release 0.7 has journalled may have pseudonyms.
+   */
+  OutgoingCall restore(TaskExecution execution, OutgoingCall call) {
+    return restorer(execution, call)
+        .map(it -> call.withArguments(it.restore(call.arguments())))
+        .orElse(call);
+  }
+
+  private Optional<PseudonymRestorer> restorer(TaskExecution execution, OutgoingCall call) {
+    boolean isRefused =
+        call.decision().filter(PolicyDecision.Refused.class::isInstance).isPresent();
+    return isRefused || isAnswer(execution, call)
+        ? Optional.empty()
+        : PseudonymRestorer.of(context, execution, call.kind(), call.target());
+  }
+
   /** Returns the decision, or nothing if no rule restricts such a call. */
   Optional<Judgement> decide(TaskExecution execution, OutgoingCall call) {
+    Optional<PolicyDecision.Refused> unrestored =
+        restorer(execution, call).flatMap(it -> it.findRefusal(call.arguments()));
+    if (unrestored.isPresent()) {
+      return Optional.of(new Judgement(unrestored.get(), call.arguments(), Set.of()));
+    }
     if (context.isReplay() && call.attempts() > 0) {
       return Optional.empty(); // The recording has already decided the call's approvals.
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.engine.run.interpreter.agent.AgentMessageBuilder;
 import io.signalbox.engine.run.interpreter.agent.AgentMessageTree;
 import io.signalbox.engine.run.interpreter.agent.MemoryScopeResolver;
+import io.signalbox.engine.run.interpreter.authorization.PseudonymRestorer;
 import io.signalbox.engine.run.interpreter.decision.DecisionContext;
 import io.signalbox.engine.run.interpreter.task.TaskCompleter;
 import io.signalbox.engine.run.state.TaskExecution;
@@ -29,8 +30,12 @@ public record CallSender(
       JsonNode arguments,
       OnUnknownOutcome policy) {
     OnUnknownOutcome effective = context.isReplay() ? OnUnknownOutcome.IDEMPOTENT : policy;
+    JsonNode restored =
+        PseudonymRestorer.of(context, execution, kind, target)
+            .map(it -> it.restore(arguments))
+            .orElse(arguments);
     new RepairHandler(context)
-        .prepare(execution, kind, target, arguments)
+        .prepare(execution, kind, target, restored)
         .map(it -> OutgoingCall.of(kind, target, it, effective))
         .ifPresent(call -> send(execution, call, CallGate.Preparation.NONE));
   }

@@ -84,6 +84,19 @@ public record OutgoingCall(
         kind, target, arguments, tool, onUnknownOutcome, decision, Optional.of(past), leaseUntil);
   }
 
+  /** Returns a copy with these arguments. A decision on other arguments does not hold for it. */
+  OutgoingCall withArguments(JsonNode others) {
+    return new OutgoingCall(
+        kind,
+        target,
+        others,
+        tool,
+        onUnknownOutcome,
+        decision.filter(_ -> others.equals(arguments)),
+        continuation,
+        leaseUntil);
+  }
+
   public OutgoingCall withLease(Instant until) {
     return new OutgoingCall(
         kind,

@@ -25,10 +25,13 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -45,6 +48,7 @@ public final class DecisionContext {
   private final ActionLedger actions;
 
   private final Predicate<String> secretExists;
+  private final Function<String, Optional<String>> pseudonyms;
   private final List<RunEvent> events = new ArrayList<>();
   private final Deque<Long> scheduled = new ArrayDeque<>();
   private final JsonMemoryEstimator weight = new JsonMemoryEstimator();
@@ -60,6 +64,7 @@ public final class DecisionContext {
       TenantRules rules,
       RunBounds bounds,
       Predicate<String> secretExists,
+      Function<String, Optional<String>> pseudonyms,
       RunState state,
       Instant now,
       BooleanSupplier shouldYield,
@@ -71,6 +76,7 @@ public final class DecisionContext {
     this.rules = rules;
     this.bounds = bounds;
     this.secretExists = secretExists;
+    this.pseudonyms = pseudonyms;
     this.state = state;
     this.initialPhase = state.phase();
     this.now = now;
@@ -127,6 +133,13 @@ public final class DecisionContext {
 
   public boolean hasSecret(String name) {
     return secretExists.test(name) || rules.connections().secrets().containsKey(name);
+  }
+
+  /** Returns the values of those of the pseudonyms for which this run has stored one. */
+  public Map<String, String> findValues(Set<String> names) {
+    Map<String, String> values = new HashMap<>();
+    names.forEach(name -> pseudonyms.apply(name).ifPresent(it -> values.put(name, it)));
+    return values;
   }
 
   /** Returns the id of the call, approval or subscription that a task execution creates. */

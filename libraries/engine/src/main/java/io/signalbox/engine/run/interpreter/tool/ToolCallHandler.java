@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.engine.policy.ChangedEffectCheck;
 import io.signalbox.engine.policy.PolicyDecision;
 import io.signalbox.engine.run.interpreter.authorization.ActionClaimer;
+import io.signalbox.engine.run.interpreter.authorization.PseudonymRestorer;
 import io.signalbox.engine.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.engine.run.interpreter.call.CallRefuser;
 import io.signalbox.engine.run.interpreter.call.CallSender;
@@ -33,7 +34,8 @@ public record ToolCallHandler(
     BuiltInToolCalls builtInTools) {
 
   /** Carries out the decision on a new call, unless its caller is owed an earlier outcome. */
-  public void begin(TaskExecution execution, PolicyDecision decision, JsonNode arguments) {
+  public void begin(TaskExecution execution, PolicyDecision decision, JsonNode written) {
+    JsonNode arguments = restore(execution, decision, written);
     switch (policies
         .actions()
         .checkRepeat(execution, policies.agent(execution), decision, arguments)) {
@@ -47,7 +49,17 @@ public record ToolCallHandler(
   /** Takes a new call to the gate, with the decision that has just been made on it. */
   public void applyPolicy(TaskExecution execution, PolicyDecision decision, JsonNode arguments) {
     String name = decision.permittedTool().map(ToolDefinition::name).orElse("");
-    send(execution, OutgoingCall.ofTool(name, arguments, Optional.of(decision)));
+    JsonNode restored = restore(execution, decision, arguments);
+    send(execution, OutgoingCall.ofTool(name, restored, Optional.of(decision)));
+  }
+
+  /** A request is journalled as its caller wrote it, and was decided with its values. */
+  private JsonNode restore(TaskExecution execution, PolicyDecision decision, JsonNode arguments) {
+    return decision
+        .permittedTool()
+        .flatMap(it -> PseudonymRestorer.of(context, execution, CallKind.TOOL, it.name()))
+        .map(it -> it.restore(arguments))
+        .orElse(arguments);
   }
 
   /**

@@ -1,4 +1,4 @@
-package io.signalbox.agents.guardrail;
+package io.signalbox.text.pii;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /**
  * Extracts the texts of a JSON value with their pointers, and builds copies with texts replaced.
  */
-final class JsonTextExtractor {
+public final class JsonTextExtractor {
   /** Matches member names that are plain identifiers and need no inspection. */
   private static final Pattern IDENTIFIER = Pattern.compile("[\\p{L}_$.:-]{0,64}");
 
@@ -26,8 +26,8 @@ final class JsonTextExtractor {
    *     refers to the member's name
    * @param key the name of the member that holds the text, or of the nearest enclosing member
    */
-  record Text(String location, String key, String text) {
-    String pointer() {
+  public record Text(String location, String key, String text) {
+    public String pointer() {
       return location.startsWith(MEMBER_NAME_PREFIX)
           ? location.substring(MEMBER_NAME_PREFIX.length())
           : location;
@@ -39,7 +39,7 @@ final class JsonTextExtractor {
    *
    * @param complete whether all texts fitted within the character limit
    */
-  record Texts(List<Text> all, boolean complete) {}
+  public record Texts(List<Text> all, boolean complete) {}
 
   private static final class Collector {
     private final List<Text> texts = new ArrayList<>();
@@ -89,7 +89,7 @@ final class JsonTextExtractor {
    * Extracts every string, every member name that is not a plain identifier, and every long number,
    * up to the character limit.
    */
-  static Texts extract(JsonNode value, int maxCharacters) {
+  public static Texts extract(JsonNode value, int maxCharacters) {
     Collector reader = new Collector(maxCharacters);
     reader.read(value, "", "");
     return new Texts(reader.texts, !reader.truncated);
@@ -100,14 +100,14 @@ final class JsonTextExtractor {
   }
 
   /** Returns the text at the location. */
-  static String textAt(JsonNode value, String location) {
+  public static String textAt(JsonNode value, String location) {
     return location.startsWith(MEMBER_NAME_PREFIX)
         ? location.substring(location.lastIndexOf('/') + 1).replace("~1", "/").replace("~0", "~")
         : value.at(location).asText();
   }
 
   /** Returns a copy in which the texts at the given locations are replaced. */
-  static JsonNode replace(JsonNode value, Map<String, String> texts) {
+  public static JsonNode replace(JsonNode value, Map<String, String> texts) {
     return texts.isEmpty() ? value : copy(value, "", texts);
   }
 
