@@ -48,11 +48,6 @@ class GuardTableJourney {
       order.rejection    | agent crew job local function              | the service got [B 40, C 40] instead of [C 40]
       """;
 
-  private static final String KNOWN_FAILURES_WITH_SAFE_DEFAULTS =
-      """
-      history            | function                                   | saving one of the policies got 422
-      """;
-
   private static final int PARALLEL_CELLS = 16;
   private static final Pattern SELECTED =
       Pattern.compile(System.getProperty("signalbox.guards.cells", ""));
@@ -151,9 +146,8 @@ class GuardTableJourney {
   }
 
   private Map<String, String> knownFailures() {
-    String lines = KNOWN_FAILURES + (hasSafeDefaults() ? KNOWN_FAILURES_WITH_SAFE_DEFAULTS : "");
     Map<String, String> failures = new HashMap<>();
-    for (String line : lines.lines().toList()) {
+    for (String line : KNOWN_FAILURES.lines().toList()) {
       String[] columns = line.split(" *\\| *", 3);
       for (String path : columns[1].split(" ", -1)) {
         failures.put(columns[0] + "/" + path, columns[2]);

@@ -58,10 +58,13 @@ public final class CallViewLinter implements PolicyLinter {
       Optional.ofNullable(policy.at(pointer).textValue())
           .flatMap(CelCondition::parse)
           .ifPresent(it -> new Scope(variables, found).visit(it));
+      // This is no slip in the condition, because the names may be those of protected functions.
       if (!policy.path("rules").path(i).path("localTools").isEmpty()
           && CelCondition.reads(policy.at(pointer).asText(), Set.of(CelHistory.NAME))) {
-        found.add(
-            "reads history, which a local tool does not have, so the rule restricts every local call that reaches this part; remove it or localTools");
+        warnings.add(
+            new ValidationError(
+                "/rules/" + i + "/localTools",
+                "should name only protected functions, because the condition reads history and restricts every call of another local tool that reaches that part"));
       }
       found.stream()
           .limit(MAX_WARNINGS_PER_RULE)

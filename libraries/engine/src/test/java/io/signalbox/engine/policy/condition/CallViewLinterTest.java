@@ -57,6 +57,17 @@ class CallViewLinterTest {
   }
 
   @Test
+  void theHistoryOfALocalToolIsAWarningAboutItsNameAndNotAboutTheCondition() throws IOException {
+    var policy =
+        new YAMLMapper()
+            .readTree(
+                "rules: [{localTools: [refund], when: \"history.count('refund', duration('24h')) > 3\"}]");
+    assertThat(new CallViewLinter().findWarnings(policy, _ -> MissingNode.getInstance()))
+        .extracting(ValidationError::pointer)
+        .containsExactly("/rules/0/localTools");
+  }
+
+  @Test
   void theStarterPolicyHasNoWarnings() throws IOException {
     try (InputStream in = Json.class.getResourceAsStream("/policy-templates/coding-agents.yaml")) {
       var policy = new YAMLMapper().readTree(in);
