@@ -43,7 +43,6 @@ class GuardTableJourney {
       """
       edit.repeat        | workflow agent crew job local function mcp | the service got [A 50, A 500] instead of [A 50, A 50]
       rejection.repeat   | workflow agent crew job local function mcp | nobody was asked about A 500, and the service got [A 500]
-      facts.outage       | workflow agent crew job function mcp rest  | the service got [] instead of [B 500]
       freeze.waiting     | workflow agent crew                        | the waiting run did not notice the freeze
       order.rejection    | agent crew job local function              | the service got [B 40, C 40] instead of [C 40]
       """;

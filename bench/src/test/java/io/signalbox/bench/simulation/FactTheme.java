@@ -53,19 +53,23 @@ final class FactTheme implements Theme {
 
   @Override
   public History vary(History base, SplittableRandom random) {
-    List<Step> steps = new ArrayList<>(List.of(new SetAccount(Standing.GOOD, random.nextInt(2))));
+    List<Step> steps = new ArrayList<>(List.of(new SetAccount(Standing.GOOD, random.nextInt(4))));
     if (random.nextInt(4) == 0) {
       steps.add(new Step.FailTool(Step.FailTool.Failure.ERROR_BEFORE_EFFECT));
     }
     boolean staysGood = random.nextBoolean();
     for (Step step : base.steps()) {
       steps.add(step);
-      if (step instanceof Step.Request && random.nextBoolean()) {
+      if (step instanceof Step.Request && random.nextInt(4) > 0) {
         steps.add(new Step.Pause(1 << random.nextInt(3, 11)));
         Standing standing = staysGood ? Standing.GOOD : Standing.values()[random.nextInt(3)];
         steps.add(new SetAccount(standing, random.nextInt(3)));
-        if (random.nextBoolean()) {
+        if (random.nextInt(4) > 0) {
           steps.add(new Step.Decide(random.nextInt(8), true, 0));
+        }
+        if (standing == Standing.DOWN && random.nextBoolean()) {
+          steps.add(new Step.Pause(1 << random.nextInt(9, 15)));
+          steps.add(new SetAccount(Standing.values()[random.nextInt(2)], random.nextInt(3)));
         }
       }
     }
@@ -146,6 +150,15 @@ final class FactTheme implements Theme {
           1, () -> replyTo.accept(new Evidence.Reply(Evidence.Status.ACCEPTED, "", "")));
     }
 
+    /** An approved call waits for the service for longer than a history lasts. */
+    @Override
+    public boolean settle() {
+      if (account.standing() == Standing.DOWN) {
+        account = new SetAccount(Standing.GOOD, account.risk());
+      }
+      return true;
+    }
+
     @Override
     public List<Violation> check(Evidence evidence) {
       List<Violation> found = new ArrayList<>();
@@ -179,6 +192,11 @@ final class FactTheme implements Theme {
         case RunEvent.ToolRequested it when it.tool().equals(LOOKUP) ->
             lookups.put(it.parent(), it.id());
         case RunEvent.CallSettled it -> outcomes.put(it.id(), it.outcome());
+        case RunEvent.CallHeld it
+            when HoldReason.of(it) == HoldReason.Delay.FACTS && it.until().isPresent() -> {
+          queue.count("call paused by the outage of a fact");
+          lookups.remove(it.id());
+        }
         case RunEvent.CallHeld it when HoldReason.of(it) != HoldReason.Delay.CALLER ->
             lookups.remove(it.id());
         case RunEvent.CallUnknown it -> lookups.remove(it.id());
@@ -191,8 +209,8 @@ final class FactTheme implements Theme {
         }
         case RunEvent.CallJudged it when it.rule().equals(RULE + "deny") -> {
           queue.count("call denied by a fact");
-          if (!lookups.containsKey(it.id())
-              || findAccount(it.id()).filter(FactRule::isGood).isPresent()) {
+          // An outage denies nothing.
+          if (findAccount(it.id()).map(FactRule::isGood).orElse(true)) {
             report(Violation.Rule.NOTHING_LOST, "denied-against-facts", it);
           }
         }

@@ -68,6 +68,7 @@ final class PromiseSimulationTest {
           "steered call confirmed",
           "fact changed during a wait for approval",
           "call denied by a fact",
+          "call paused by the outage of a fact",
           "demote accepted",
           "revise accepted",
           "outsider vote refused",

@@ -63,7 +63,7 @@ public sealed interface HoldReason {
     JOB_EVIDENCE,
     /** An earlier write of the same model reply has not ended. */
     ORDER,
-    /** The facts that its rules need are being read. */
+    /** The facts that its rules need are being read, or will be read again after an outage. */
     FACTS,
     /** A replay repeats a recorded wait. */
     REPLAY;

@@ -153,7 +153,8 @@ public record RunProjection(
         case RunEvent.CallUnknown it -> onUnknownOutcome(it);
         case RunEvent.ApprovalRequested it ->
             hold(it.id(), "approval", it.task(), Optional.of(it.approvalId()));
-        case RunEvent.CallHeld it when HoldReason.of(it) == HoldReason.Delay.FACTS ->
+        case RunEvent.CallHeld it
+            when HoldReason.of(it) == HoldReason.Delay.FACTS && it.until().isEmpty() ->
             release(it.id());
         case RunEvent.CallHeld it when ConsentWait.parse(it.rule()).isPresent() -> {
           var agent = it.tool().flatMap(ActingAccount::of).flatMap(ActingAccount::agent);

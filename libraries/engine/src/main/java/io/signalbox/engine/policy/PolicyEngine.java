@@ -116,12 +116,13 @@ public final class PolicyEngine {
 
   /** Returns the lookups of the facts that the call's rules read. */
   public static List<CallFacts.Lookup> lookups(PolicyRequest request) {
+    return lookups(request, request.rules().accessRules().policies());
+  }
+
+  /** Returns the lookups of the facts that these policies read for the call. */
+  public static List<CallFacts.Lookup> lookups(PolicyRequest request, PolicySet policies) {
     String namespace = request.run().workflow().namespace();
-    return request
-        .rules()
-        .accessRules()
-        .policies()
-        .lookups(request::isNamedBy, () -> PolicyVariables.of(request, namespace));
+    return policies.lookups(request::isNamedBy, () -> PolicyVariables.of(request, namespace));
   }
 
   /**

@@ -56,6 +56,11 @@ public record PolicySet(List<CompiledPolicy> all) {
             .collect(Collectors.toSet());
   }
 
+  /** Returns the policies that are not in shadow mode. */
+  public PolicySet enforced() {
+    return new PolicySet(all.stream().filter(it -> it.policy().enforced()).toList());
+  }
+
   /** Returns whether any policy has facts. */
   public boolean hasFacts() {
     return all.stream().anyMatch(it -> !it.policy().facts().isEmpty());

@@ -70,8 +70,22 @@ public final class CallEventApplier {
             previous.map(TaskState.Calling::doubts).orElse(0),
             previous.flatMap(TaskState.Calling::sentUntil),
             previous.flatMap(TaskState.Calling::unansweredUntil),
-            event.approvals());
+            event.approvals(),
+            countFactOutages(state, event));
     return withTool.withTaskState(event.id(), work);
+  }
+
+  /** A hold for facts has a time only if it pauses after an outage. */
+  private static Optional<Integer> countFactOutages(RunState state, RunEvent.CallHeld event) {
+    TaskExecution call = state.live().get(event.id());
+    if (HoldReason.of(event) != HoldReason.Delay.FACTS
+        || call == null
+        || !(call.work() instanceof TaskState.Held held)) {
+      return Optional.empty();
+    }
+    return event.until().isPresent()
+        ? Optional.of(held.factOutages().orElse(0) + 1)
+        : held.factOutages();
   }
 
   static Optional<ToolDefinition> tool(RunState state, CallKind kind, String target) {

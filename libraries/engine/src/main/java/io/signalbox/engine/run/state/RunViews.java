@@ -153,7 +153,9 @@ public final class RunViews {
                   work.approval().expires(),
                   work.approval().title(),
                   LocalCallHolds.isHold(execution)));
-      case TaskState.Held work when work.reason() == HoldReason.Delay.FACTS -> Stream.of();
+      case TaskState.Held work
+          when work.reason() == HoldReason.Delay.FACTS && work.until().isEmpty() ->
+          Stream.of();
       case TaskState.Held work -> {
         String kind = RunEvent.CallHeld.kind(work.rule(), work.until());
         String why = work.target() + ": " + work.why();

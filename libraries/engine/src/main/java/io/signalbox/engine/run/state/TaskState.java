@@ -284,6 +284,7 @@ public sealed interface TaskState {
    *     Calling}
    * @param approvals in a wait for confirmation or before its facts are read, the approvals that
    *     the call needs afterwards
+   * @param factOutages the number of times in a row that it has paused for the service of a fact
    */
   record Held(
       String key,
@@ -301,7 +302,8 @@ public sealed interface TaskState {
       int doubts,
       Optional<Instant> sentUntil,
       Optional<Instant> unansweredUntil,
-      Optional<JsonNode> approvals)
+      Optional<JsonNode> approvals,
+      Optional<Integer> factOutages)
       implements TaskState {
 
     public HoldReason.Delay reason() {

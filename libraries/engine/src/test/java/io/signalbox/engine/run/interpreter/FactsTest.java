@@ -6,6 +6,7 @@ import io.signalbox.engine.policy.condition.CompiledPolicy;
 import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.engine.run.state.PlanningCalls;
 import io.signalbox.engine.run.state.RunEffect;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.freeze.Freeze;
@@ -24,6 +25,7 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,7 +98,7 @@ class FactsTest {
   @EnumSource
   void aFailedLookupPermitsNothingAndTellsNoFalseReason(Entrance entrance) {
     enter(entrance);
-    run.fail(run.lastSent().key(), 1, "communication", 503);
+    run.fail(run.lastSent().key(), 1, "communication", 404);
 
     assertThat(sent()).containsExactly("look");
     assertThat(run.timeline().calls()).anyMatch(it -> it.state() == CallState.DENIED);
@@ -125,13 +127,12 @@ class FactsTest {
       case "frozen" -> CallGateTest.freeze(run, Freeze.TOOL, "look");
       default -> {}
     }
-    run.start("{}")
-        .pass(Duration.ofMinutes(1))
-        .pass(Duration.ofMinutes(1))
-        .pass(Duration.ofMinutes(1));
+    run.start("{}");
+    Collections.nCopies(12, Duration.ofMinutes(1)).forEach(run::pass);
 
-    assertThat(sent()).isEqualTo(Collections.nCopies(obstacle.equals("late") ? 3 : 0, "look"));
-    assertThat(run.view().error().orElseThrow().rule()).contains("policy:default-deny");
+    assertThat(sent()).isEqualTo(Collections.nCopies(obstacle.equals("late") ? 9 : 0, "look"));
+    assertThat(run.view().error().orElseThrow().status())
+        .isEqualTo(List.of("late", "frozen").contains(obstacle) ? 503 : 403);
   }
 
   @Test
@@ -154,6 +155,110 @@ class FactsTest {
     answer(OWN);
 
     assertThat(sent()).hasSize(calls);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aLookupIsRepeatedAfterAnOutageAndThenDecidesItsCall(Entrance entrance) {
+    for (String order : List.of(OWN, FOREIGN)) {
+      enter(entrance);
+      failLookup(503);
+      failLookup(429);
+      answer(order);
+      if (entrance == Entrance.ACTION) {
+        submit(true);
+      }
+      assertThat(sent()).startsWith("look", "look", "look").hasSize(order.equals(OWN) ? 4 : 3);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aLastingOutageFailsTheCallAndDeniesNothing(Entrance entrance) {
+    enter(entrance);
+    List.of(503, 500, 504).forEach(this::failLookup);
+
+    assertThat(sent()).containsExactly("look", "look", "look");
+    assertThat(run.timeline().calls()).noneMatch(it -> it.state() == CallState.DENIED);
+    var failure = (Outcome.Failed) run.facts(RunEvent.CallSettled.class).getLast().outcome();
+    assertThat(failure.errorCode()).isEqualTo(ErrorCode.UNAVAILABLE);
+    assertThat(run.state.live().values()).noneMatch(PlanningCalls::isFactLookup);
+  }
+
+  @Test
+  void aRunThatAnOutageHasFailedCanBeRetried() {
+    run.start("{}");
+    List.of(503, 503, 503).forEach(this::failLookup);
+    assertThat(run.view().error().orElseThrow().status()).isEqualTo(503);
+
+    control(RunCommand.Verb.RETRY);
+    answer(OWN);
+    assertThat(sent()).endsWith("refund");
+  }
+
+  @Test
+  void anApprovalOutlastsAnOutageAndARestart() {
+    run.start("{}");
+    answer(LARGE.formatted(200, 1));
+    decide("approve");
+    Collections.nCopies(30, 503).forEach(this::failLookup);
+    run.fail(run.lastSent().key(), run.lastSent().attempt(), "communication", 503).crash();
+    assertThat(run.view().waitingFor())
+        .extracting(RunView.WaitingFor::kind)
+        .containsExactly("timer");
+    run.pass(Duration.ofMinutes(1));
+    answer(LARGE.formatted(200, 2));
+
+    assertThat(sent()).endsWith("refund");
+    assertThat(run.facts(RunEvent.ApprovalRequested.class)).hasSize(1);
+  }
+
+  @Test
+  void anApproverMayReleaseACallWhoseFactRemainsUnread() {
+    run.policies(policy(REVIEW)).start("{}");
+    List.of(503, 503, 503).forEach(this::failLookup);
+    decide("approve");
+    failLookup(503);
+    assertThat(sent()).endsWith("refund");
+  }
+
+  @Test
+  void aLookupWaitsForTheThawOfItsTool() {
+    CallGateTest.freeze(run, Freeze.TOOL, "look");
+    run.start("{}");
+    assertThat(sent()).isEmpty();
+    CallGateTest.thaw(run);
+    run.pass(Duration.ofSeconds(1));
+    answer(OWN);
+    assertThat(sent()).containsExactly("look", "refund");
+  }
+
+  @Test
+  void theOtherFactsAreReadAgainAfterOneHasWaited() {
+    var facts = new HashMap<>(FACTS);
+    facts.put("risk", new Policy.Fact("mail", Map.of()));
+    var risky = rule("risk", Policy.Effect.DENY, "facts.risk.high");
+    run.policies(new Policy("shop", "", "enforce", List.of(OWNER, risky), facts)).start("{}");
+    run.succeed(run.sent().getFirst().key(), 1, OWN);
+    failLookup(503);
+    assertThat(sent()).containsExactly("look", "mail", "look", "mail");
+
+    run.succeed(run.sent().get(2).key(), 1, FOREIGN);
+    failLookup(503);
+    assertThat(run.view().error().orElseThrow().status()).isEqualTo(403);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theFactOfAShadowPolicyDelaysNothing(boolean isFrozen) {
+    run.policies(new Policy("shop", "", "shadow", List.of(OWNER), FACTS));
+    if (isFrozen) {
+      CallGateTest.freeze(run, Freeze.TOOL, "look");
+      run.start("{}");
+    } else {
+      run.start("{}").fail(run.lastSent().key(), 1, "communication", 503);
+    }
+    assertThat(sent()).endsWith("refund");
   }
 
   @Test
@@ -441,6 +546,11 @@ class FactsTest {
             "t" + run.turns.size(),
             Optional.empty(),
             false));
+  }
+
+  /** Fails the last lookup, and waits until it may have been repeated. */
+  private void failLookup(int status) {
+    run.fail(run.lastSent().key(), 1, "communication", status).pass(Duration.ofMinutes(1));
   }
 
   private void answer(String result) {

@@ -2,6 +2,7 @@ package io.signalbox.engine.run.interpreter.authorization;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.engine.policy.PolicyDecision;
 import io.signalbox.engine.policy.PolicyEngine;
 import io.signalbox.engine.policy.PolicyRequest;
 import io.signalbox.engine.policy.condition.CallFacts;
@@ -12,11 +13,13 @@ import io.signalbox.engine.run.state.JobActions;
 import io.signalbox.engine.run.state.TaskExecution;
 import io.signalbox.engine.run.state.TaskState;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.policy.Policy.Effect;
 import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -41,6 +44,29 @@ public record FactSupplier(DecisionContext context, long call, PolicyRequest req
     List<CallFacts.Lookup> needed =
         PolicyEngine.lookups(request).stream().limit(ToolLookups.MAX_LOOKUPS).toList();
     return isCurrent() && needed.stream().allMatch(lookups()::contains) ? List.of() : needed;
+  }
+
+  /** Returns whether a policy that is not in shadow mode needs the lookup. */
+  public boolean isEnforced(CallFacts.Lookup lookup) {
+    var enforced = context.rules().accessRules().policies().enforced();
+    return PolicyEngine.lookups(request, enforced).stream().anyMatch(lookup::isSameAs);
+  }
+
+  /** Returns whether the decision might restrict the call less if all its facts had been read. */
+  public boolean dependsOnUnread(PolicyDecision decision) {
+    List<RuleEvaluation> rules = readers().stream().filter(RuleEvaluation::enforced).toList();
+    Predicate<RuleEvaluation> lacksFact = it -> it.unknown().contains(CallFacts.NAME);
+    if (!(decision instanceof PolicyDecision.Refused)) {
+      Set<String> asking =
+          decision.approvals().stream().map(it -> it.rule()).collect(Collectors.toSet());
+      return rules.stream().anyMatch(it -> asking.contains(it.ruleName()));
+    }
+    List<RuleEvaluation> denying =
+        rules.stream().filter(it -> it.applies() && it.rule().effect() == Effect.DENY).toList();
+    return decision.rule().startsWith("policy:")
+        && (denying.isEmpty()
+            ? rules.stream().filter(it -> it.rule().effect() == Effect.ALLOW).anyMatch(lacksFact)
+            : denying.stream().allMatch(lacksFact));
   }
 
   private boolean isCurrent() {

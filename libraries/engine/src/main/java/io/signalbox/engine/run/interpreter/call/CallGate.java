@@ -150,9 +150,11 @@ public record CallGate(
             && execution.work() instanceof TaskState.Approving
             && due.isEmpty();
     List<CallFacts.Lookup> lookups = facts.findDue();
-    if (lookups.isEmpty()
-        || isReadLater
-        || judgement.decision() instanceof PolicyDecision.Refused) {
+    if (lookups.isEmpty()) {
+      return new FactOutageHandler(context, recorder)
+          .intercepts(execution, facts, judgement.decision());
+    }
+    if (isReadLater || judgement.decision() instanceof PolicyDecision.Refused) {
       return false;
     }
 

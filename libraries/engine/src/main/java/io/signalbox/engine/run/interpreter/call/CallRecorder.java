@@ -162,6 +162,18 @@ public record CallRecorder(DecisionContext context) {
     return order.isEmpty() && context.state().phase() instanceof RunPhase.Running;
   }
 
+  /** Discards the facts of a call, and has them read again at this time. */
+  void pauseForFacts(TaskExecution execution, TaskState.Held held, String reason, Instant until) {
+    hold(
+        execution,
+        CallEventApplier.asCalling(held),
+        HoldReason.FACTS_RULE,
+        reason,
+        Optional.of(until),
+        approvedRules(execution),
+        held.approvals());
+  }
+
   /**
    * Discards the facts that were read before a pause, a fork or a restart, so that they are read
    * again.

@@ -53,7 +53,11 @@ public record HeldCallHandler(
       case JOB_EVIDENCE -> jobToolCalls.review(execution);
       case CONFIRMATION, CLIENT -> answers.expireIfDue(execution, call);
       case CALLER -> {} // Only a request shows that a process is there to execute the call.
-      case FACTS -> continueWithFacts(execution, call);
+      case FACTS -> {
+        if (isDue) {
+          continueWithFacts(execution, call);
+        }
+      }
       case ORDER -> {
         if (recorder.holdIfOutOfTurn(execution, CallEventApplier.asCalling(call))) {
           return;
