@@ -113,6 +113,33 @@ class FactsJourney {
   }
 
   @Test
+  void aReaderWithoutTheToolSeesOnlyTheValuesThatRulesHaveRead() throws Exception {
+    admin.put("/v1/policies/" + name, policy("")).expect(201);
+    admin.put("/v1/roles/" + name, "permissions: ['run:read']").expect(201);
+    Client reader = admin.keyFor("user:" + name, name);
+    String run = refund("ann").expect(200).json().path("run").asText();
+    String history = "/v1/runs/" + run + "/history";
+
+    for (String accept : List.of("application/json", "text/event-stream")) {
+      assertThat(reader.send("GET", history, "", "Accept", accept).expect(200).response().body())
+          .contains("order.customer", "withheld")
+          .doesNotContain("secret\"");
+    }
+    JsonNode lookup =
+        admin
+            .get(history)
+            .json()
+            .path("items")
+            .valueStream()
+            .filter(it -> it.path("data").has("factTool"))
+            .findFirst()
+            .orElseThrow();
+    assertThat(lookup.at("/data/outcome/result/note").asText()).isEqualTo("secret");
+    JsonNode page = reader.get(history + "?after=" + (lookup.path("seq").asLong() - 1)).json();
+    assertThat(page.at("/items/0/data/outcome/result").toString()).startsWith("{\"withheld");
+  }
+
+  @Test
   void aCustomerHearsOnlyTheTextThatARuleHasForThem() throws Exception {
     admin.put("/v1/policies/" + name, policy("")).expect(201);
     String agent = "/v1/agents/" + name;

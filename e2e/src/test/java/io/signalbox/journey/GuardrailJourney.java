@@ -83,8 +83,7 @@ class GuardrailJourney {
       assertThat(finding.path("place").asText()).isEqualTo("/mail");
       assertThat(finding.path("action").asText()).isEqualTo("redact");
       assertThat(finding.path("rule").asText()).isEqualTo("email");
-      // Only the call that got the address records it.
-      assertThat(admin.history(run).toString()).containsOnlyOnce("ada@example.org");
+      assertThat(admin.history(run).toString()).doesNotContain("ada@example.org");
     }
   }
 

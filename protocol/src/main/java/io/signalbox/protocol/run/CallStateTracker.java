@@ -1,6 +1,8 @@
 package io.signalbox.protocol.run;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.local.LocalCallFacts;
+import io.signalbox.protocol.tool.ActionDeclaration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,9 +13,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Follows the {@link CallState} of each call of a run, and keeps no content. The history, the
- * trace, the audit search and the {@link CallTimeline} all take their states from it. It is not
- * thread-safe.
+ * Follows the {@link CallState} of each call of a run, and keeps no content except arguments with
+ * pseudonyms. The history, the trace, the audit search and the {@link CallTimeline} all take their
+ * states from it. It is not thread-safe.
  */
 public final class CallStateTracker {
 
@@ -21,6 +23,9 @@ public final class CallStateTracker {
   private final Consumer<String> onUnlisted;
   private final Map<Long, CallState> states = new HashMap<>();
   private final Map<String, Set<Long>> sentByKey = new HashMap<>();
+
+  private final Map<Long, String> factTools = new HashMap<>();
+  private final Map<Long, JsonNode> withPseudonyms = new HashMap<>();
 
   private CallStateTracker(long firstSeq, Consumer<String> onUnlisted) {
     this.firstSeq = firstSeq;
@@ -44,6 +49,7 @@ public final class CallStateTracker {
       return List.of();
     }
     long id = found.get();
+    keepRequest(id, event);
     List<Long> calls = new ArrayList<>(List.of(id));
     if (event instanceof RunEvent.CallDispatched it) {
       sentByKey.computeIfAbsent(it.key(), _ -> new TreeSet<>()).add(id);
@@ -55,6 +61,31 @@ public final class CallStateTracker {
     }
     calls.forEach(it -> advance(it, event));
     return calls;
+  }
+
+  private void keepRequest(long id, RunEvent event) {
+    if (event instanceof RunEvent.ToolRequested it
+        && it.session().equals(RunEvent.ToolRequested.FACT_SESSION)) {
+      factTools.put(id, it.tool());
+    }
+    if (event instanceof RunEvent.ToolRequested || event instanceof RunEvent.CallJudged) {
+      CallTimeline.request(event)
+          .map(CallTimeline.Request::arguments)
+          .filter(it -> ActionDeclaration.PSEUDONYM.matcher(it.toString()).find())
+          .ifPresent(it -> withPseudonyms.putIfAbsent(id, it));
+    } else if (event instanceof RunEvent.ApprovalDecided it && it.arguments().isPresent()) {
+      withPseudonyms.remove(id);
+    }
+  }
+
+  /** Returns the tool of the call of this task execution, if it reads a fact. */
+  public Optional<String> findFactTool(long id) {
+    return Optional.ofNullable(factTools.get(id));
+  }
+
+  /** Returns the arguments that a call requested, if they have pseudonyms and were not edited. */
+  public Optional<JsonNode> findWritten(long id) {
+    return Optional.ofNullable(withPseudonyms.get(id));
   }
 
   private void advance(long id, RunEvent event) {

@@ -430,7 +430,10 @@ public sealed interface RunEvent {
       JsonNode arguments,
       String rule,
       Optional<LocalCallFacts> local)
-      implements RunEvent {}
+      implements RunEvent {
+    /** The origin of the lookups of facts, whose name also begins their ids. Format level 12. */
+    public static final SessionId FACT_SESSION = new SessionId("", "", "fact>");
+  }
 
   /**
    * The decision on a tool call. It is recorded if a policy or a shadow rule was involved, or if a

@@ -301,10 +301,8 @@ public interface Views {
    * @param callState the state of the event's call after it
    */
   record HistoryEvent(
-      long seq,
-      Instant time,
-      String type,
-      String task,
-      JsonNode data,
-      Optional<String> callState) {}
+      long seq, Instant time, String type, String task, JsonNode data, Optional<String> callState) {
+    /** The field with which the outcome of a fact's lookup names its tool. */
+    public static final String FACT_TOOL_FIELD = "factTool";
+  }
 }

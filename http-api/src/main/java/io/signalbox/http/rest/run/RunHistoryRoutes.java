@@ -4,6 +4,7 @@ import static io.signalbox.http.core.StreamingResponses.HEARTBEAT;
 import static io.signalbox.protocol.support.concurrent.Blocking.join;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Comparators;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ApiCall;
@@ -74,7 +75,7 @@ public record RunHistoryRoutes(
           () -> loadMask(call, run).thenApply(mask -> stream(call, run, after, mask)));
     }
     CompletionStage<RunView> found = modules.runs().get(run);
-    return found.thenApplyAsync(_ -> page(run, after, limit), Thread::startVirtualThread);
+    return found.thenApplyAsync(_ -> page(call, run, after, limit), Thread::startVirtualThread);
   }
 
   private CompletionStage<RunCredentialMask> loadMask(ApiCall call, RunId run) {
@@ -99,12 +100,33 @@ public record RunHistoryRoutes(
     }
   }
 
-  private ApiResponse page(RunId run, long after, int limit) {
-    var events = join(modules.views().history(run, after, limit));
+  private ApiResponse page(ApiCall call, RunId run, long after, int limit) {
+    var events = read(call, run, after, limit);
     boolean more = events.more() && !events.items().isEmpty();
     return QueryParameters.pageOf(
         events.items(),
         more ? Optional.of(Long.toString(events.items().getLast().seq())) : Optional.empty());
+  }
+
+  private Views.Events read(ApiCall call, RunId run, long after, int limit) {
+    Views.Events events = join(modules.views().history(run, after, limit));
+    List<HistoryEvent> visible = events.items().stream().map(it -> hideFact(call, it)).toList();
+    return new Views.Events(visible, events.more(), events.ended());
+  }
+
+  /** A lookup has the rights of its policy's author, so its result is not for every reader. */
+  private static HistoryEvent hideFact(ApiCall call, HistoryEvent event) {
+    JsonNode tool = event.data().path(HistoryEvent.FACT_TOOL_FIELD);
+    if (!tool.isTextual()
+        || !event.data().path("outcome").has("result")
+        || call.caller().rights().allowsInAnyNamespace("tool:" + tool.asText() + ":call")) {
+      return event;
+    }
+    ObjectNode data = event.data().deepCopy();
+    String reason = "Reading it needs the permission tool:" + tool.asText() + ":call.";
+    data.withObjectProperty("outcome").set("result", Json.object().put("withheld", reason));
+    return new HistoryEvent(
+        event.seq(), event.time(), event.type(), event.task(), data, event.callState());
   }
 
   /** The progress of the stream. */
@@ -118,7 +140,9 @@ public record RunHistoryRoutes(
     return StreamingResponses.sse(
         Source.<StreamPosition, List<HistoryEvent>>unfoldAsync(
                 start,
-                at -> Blocking.runOnVirtualThread(() -> next(run, at, prefix, withModelContent)))
+                at ->
+                    Blocking.runOnVirtualThread(
+                        () -> next(call, run, at, prefix, withModelContent)))
             .<List<HistoryEvent>>mapConcat(
                 batch -> batch.stream().gather(Gatherers.windowFixed(EVENTS_PER_CHUNK)).toList())
             .<ByteString>map(
@@ -133,14 +157,14 @@ public record RunHistoryRoutes(
 
   /** Reads the next events, and pauses if there are none. It blocks. */
   private Optional<Pair<StreamPosition, List<HistoryEvent>>> next(
-      RunId run, StreamPosition at, String prefix, boolean withModelContent) {
+      ApiCall call, RunId run, StreamPosition at, String prefix, boolean withModelContent) {
     if (at.ended()) {
       return Optional.empty();
     }
     Duration longest = timeouts.maxPollInterval();
     Views.Events events;
     try {
-      events = join(modules.views().history(run, at.after(), BATCH_SIZE));
+      events = read(call, run, at.after(), BATCH_SIZE);
       events = join(modules.blobInliner().inline(run.tenant(), prefix, events));
       events = withModelContent ? join(modelContent.inline(run, events)) : events;
     } catch (RuntimeException e) {

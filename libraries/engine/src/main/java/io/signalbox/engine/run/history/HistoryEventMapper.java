@@ -1,5 +1,7 @@
 package io.signalbox.engine.run.history;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.account.ActingAccount;
@@ -16,6 +18,7 @@ import io.signalbox.protocol.run.InheritedCalls;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.tool.ActionDeclaration;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.view.Views.HistoryEvent;
 import java.util.ArrayList;
@@ -43,6 +46,13 @@ public final class HistoryEventMapper {
       calls.add(event);
       Optional<String> state = calls.find(event).map(CallState::text);
       ObjectNode data = data(event);
+      if (event instanceof RunEvent.CallDispatched || event instanceof RunEvent.CallHeld) {
+        calls
+            .findWritten(data.path("id").asLong())
+            .ifPresent(it -> data.set("arguments", conceal(data.path("arguments"), it)));
+      } else if (event instanceof RunEvent.CallSettled it) {
+        calls.findFactTool(it.id()).ifPresent(tool -> data.put(HistoryEvent.FACT_TOOL_FIELD, tool));
+      }
       String task = data.path("task").asText("");
       data.remove(List.of("fact", "task", "secretTag"));
       if (event instanceof RunEvent.TaskStarted) {
@@ -56,6 +66,23 @@ public final class HistoryEventMapper {
       seq += event.sequenceCount();
     }
     return events;
+  }
+
+  /** Puts the pseudonyms back, because a guardrail reveals their values to the tool alone. */
+  private static JsonNode conceal(JsonNode sent, JsonNode written) {
+    if (sent instanceof ObjectNode object) {
+      ObjectNode copy = object.objectNode();
+      object.forEachEntry((name, it) -> copy.set(name, conceal(it, written.path(name))));
+      return copy;
+    }
+    if (sent instanceof ArrayNode array) {
+      ArrayNode copy = array.arrayNode();
+      array.forEach(it -> copy.add(conceal(it, written.path(copy.size()))));
+      return copy;
+    }
+    return sent.isTextual() && ActionDeclaration.PSEUDONYM.matcher(written.asText()).find()
+        ? written
+        : sent;
   }
 
   /** Returns the number of the batch's history events after this history number. */

@@ -23,8 +23,8 @@ public final class PlanningCalls {
   /** Begins the id of a lookup in a directory. Format level 9. */
   public static final String LOOKUP_ID = "directory>";
 
-  /** The origin of the lookups of facts, whose name also begins their ids. Format level 12. */
-  public static final SessionId FACT_SESSION = new SessionId("", "", "fact>");
+  /** The origin of the lookups of facts. */
+  public static final SessionId FACT_SESSION = RunEvent.ToolRequested.FACT_SESSION;
 
   private PlanningCalls() {}
 
