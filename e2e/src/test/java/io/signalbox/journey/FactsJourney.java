@@ -116,7 +116,7 @@ class FactsJourney {
   void aReaderWithoutTheToolSeesOnlyTheValuesThatRulesHaveRead() throws Exception {
     admin.put("/v1/policies/" + name, policy("")).expect(201);
     admin.put("/v1/roles/" + name, "permissions: ['run:read']").expect(201);
-    Client reader = admin.keyFor("user:" + name, name);
+    Client reader = admin.keyFor("user:" + name, "external, " + name);
     String run = refund("ann").expect(200).json().path("run").asText();
     String history = "/v1/runs/" + run + "/history";
 

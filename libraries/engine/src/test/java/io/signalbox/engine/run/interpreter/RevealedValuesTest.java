@@ -31,7 +31,7 @@ class RevealedValuesTest {
 
   private RunSimulator run = RunSimulator.of("- idle: {wait: PT1S}");
 
-  private enum Entrance {
+  enum Entrance {
     WORKFLOW,
     AGENT,
     JOB
