@@ -14,8 +14,8 @@ import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
+import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailStage;
-import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.guardrail.PseudonymStore.SensitiveValue;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -151,7 +151,7 @@ record AnswerRestorer(
             originals,
             it ->
                 staysInChat(tool)
-                    || ofCall.reveals(tool, PseudonymStore.kindOf(it))
+                    || ofCall.reveals(tool, Guardrail.Reveal.kindOf(it))
                     || isAgentsOwn(it));
     JsonNode written =
         PseudonymText.withBrackets(
@@ -215,7 +215,7 @@ record AnswerRestorer(
     pseudonyms.forEach(
         name ->
             Optional.ofNullable(originals.get(name))
-                .map(it -> new SensitiveValue(PseudonymStore.kindOf(name), it))
+                .map(it -> new SensitiveValue(Guardrail.Reveal.kindOf(name), it))
                 .or(() -> Optional.ofNullable(stored.get(name)))
                 .ifPresent(it -> values.put(name, it)));
     Blocking.await(enforcer.pseudonyms().adopt(received().run(), values, keepValues));

@@ -48,7 +48,7 @@ public record AppliedGuardrails(
 
   /** Returns whether any guardrail lets the call's target receive this pseudonym's value. */
   public boolean revealsValueOf(String pseudonym) {
-    return reveals(where.target(), PseudonymStore.kindOf(pseudonym));
+    return reveals(where.target(), Guardrail.Reveal.kindOf(pseudonym));
   }
 
   /** Returns whether any guardrail lets the call's target receive some original values. */

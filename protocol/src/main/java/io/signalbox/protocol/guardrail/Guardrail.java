@@ -167,6 +167,11 @@ public record Guardrail(
       kinds = List.copyOf(kinds);
     }
 
+    /** Returns the kind of value that a pseudonym stands for. */
+    public static String kindOf(String pseudonym) {
+      return pseudonym.substring(1, pseudonym.lastIndexOf('_')).toLowerCase(Locale.ROOT);
+    }
+
     /** Returns whether the tool may receive original values of this kind. */
     public boolean allows(String tool, String kind) {
       return lists(tool) && (kinds.isEmpty() || kinds.contains(kind));

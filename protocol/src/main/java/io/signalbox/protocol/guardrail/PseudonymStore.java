@@ -55,11 +55,6 @@ public interface PseudonymStore {
    */
   record CallScope(String thread, String request, boolean inJob) {}
 
-  /** Returns the kind of value that a pseudonym stands for. */
-  static String kindOf(String pseudonym) {
-    return pseudonym.substring(1, pseudonym.lastIndexOf('_')).toLowerCase(Locale.ROOT);
-  }
-
   /** Returns pseudonyms that are used once and never stored. */
   static Map<SensitiveValue, String> unstored(Set<SensitiveValue> values) {
     return values.stream().collect(Collectors.toMap(it -> it, SensitiveValue::newPseudonym));

@@ -11,8 +11,8 @@ import io.signalbox.agents.model.provider.ProviderResult;
 import io.signalbox.formats.codec.LocalCallFormats;
 import io.signalbox.formats.codec.WorkingDirectoryFinder;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
+import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailReport;
-import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.job.CallerAction;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.local.LocalCallDecision;
@@ -150,7 +150,7 @@ record LocalCallGuardrails(
             it ->
                 originals.containsKey(it)
                     || call.names()
-                        .anyMatch(name -> guards.reveals(name, PseudonymStore.kindOf(it))));
+                        .anyMatch(name -> guards.reveals(name, Guardrail.Reveal.kindOf(it))));
   }
 
   /** Returns the restored arguments, if they differ. A gateway tool follows {@code reveal}. */

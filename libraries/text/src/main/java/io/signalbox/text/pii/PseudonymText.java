@@ -1,7 +1,7 @@
 package io.signalbox.text.pii;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.guardrail.PseudonymStore;
+import io.signalbox.protocol.tool.ActionDeclaration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class PseudonymText {
     Set<String> found = new LinkedHashSet<>();
     for (JsonTextExtractor.Text text :
         JsonTextExtractor.extract(content, Integer.MAX_VALUE).all()) {
-      Matcher matcher = PseudonymStore.PSEUDONYM.matcher(text.text());
+      Matcher matcher = ActionDeclaration.PSEUDONYM.matcher(text.text());
       while (matcher.find()) {
         found.add(matcher.group());
       }
@@ -72,7 +72,7 @@ public final class PseudonymText {
 
   /** Returns the text with the given pseudonyms replaced by their values. */
   public static String restore(String text, Map<String, String> values) {
-    return PseudonymStore.PSEUDONYM
+    return ActionDeclaration.PSEUDONYM
         .matcher(text)
         .replaceAll(it -> Matcher.quoteReplacement(values.getOrDefault(it.group(), it.group())));
   }
