@@ -41,18 +41,9 @@ class GuardTableJourney {
    */
   private static final String KNOWN_FAILURES =
       """
-      edit.repeat        | local                                      | the service got [A 50, A 500] instead of [A 50, A 50]
-      rejection.repeat   | local                                      | nobody was asked about A 500, and the service got [A 500]
-      facts.outage       | workflow agent crew job function mcp rest  | the service got [] instead of [B 500]
-      freeze.waiting     | workflow agent crew                        | the waiting run did not notice the freeze
-      redaction.rule     | workflow job                               | nobody was asked about B 40, and the service got [A 40, B 40, C 40]
-      redaction.fact     | workflow job                               | the service got [] instead of [B 40]
-      redaction.identity | workflow job                               | a person was asked about A 40 without need
-      """;
-
-  private static final String KNOWN_FAILURES_WITH_SAFE_DEFAULTS =
-      """
-      history            | function                                   | saving one of the policies got 422
+      edit.repeat      | local               | the service got [A 50, A 500] instead of [A 50, A 50]
+      rejection.repeat | local               | nobody was asked about A 500, and the service got [A 500]
+      freeze.waiting   | workflow agent crew | the waiting run did not notice the freeze
       """;
 
   private static final int PARALLEL_CELLS = 16;
@@ -152,10 +143,9 @@ class GuardTableJourney {
     assertThat(known).as("%s passes, so delete it from the known failures", id).isEmpty();
   }
 
-  private Map<String, String> knownFailures() {
-    String lines = KNOWN_FAILURES + (hasSafeDefaults() ? KNOWN_FAILURES_WITH_SAFE_DEFAULTS : "");
+  static Map<String, String> knownFailures() {
     Map<String, String> failures = new HashMap<>();
-    for (String line : lines.lines().toList()) {
+    for (String line : KNOWN_FAILURES.lines().toList()) {
       String[] columns = line.split(" *\\| *", 3);
       for (String path : columns[1].split(" ", -1)) {
         failures.put(columns[0] + "/" + path, columns[2]);

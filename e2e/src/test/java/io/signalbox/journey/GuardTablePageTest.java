@@ -39,7 +39,8 @@ final class GuardTablePageTest {
       table.append("\n| %s |".formatted(row.promise()));
       for (CallPath path : CallPath.values()) {
         Exemption exemption = row.exemptions().get(path);
-        String holds = row.appliesTo(path, true) ? " ✓" : "";
+        String mark = GuardTableJourney.knownFailures().containsKey(row.cell(path)) ? " ✗" : " ✓";
+        String holds = row.appliesTo(path, true) ? mark : "";
         table.append(holds).append(exemption == null ? "" : " (" + number(exemption) + ")");
         table.append(" |");
       }

@@ -49,7 +49,7 @@ class AuditEntryExtractorTest {
   @Test
   void theEntryOfACallNamesWhoApprovedItsAccount() {
     var event = Json.object().put("fact", "callDispatched");
-    event.putObject("actingAs").putArray("approvedBy").add("user:bob");
+    event.withObject("/tool/config/actingAs").putArray("approvedBy").add("user:bob");
 
     assertThat(AuditEntryExtractor.detail(event).at("/actingAs/approvedBy/0").asText())
         .isEqualTo("user:bob");

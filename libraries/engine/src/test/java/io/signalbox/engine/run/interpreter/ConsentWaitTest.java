@@ -191,7 +191,7 @@ class ConsentWaitTest {
     connect(ADA, "ada").pass(Duration.ZERO);
     assertThat(sentAs()).containsExactly("ada", "ada");
     JsonNode sent = Json.tree(run.facts(RunEvent.CallDispatched.class).getLast());
-    assertThat(sent.at("/actingAs/approvedBy/0").asText()).isEqualTo("user:bob");
+    assertThat(sent.at("/tool/config/actingAs/approvedBy/0").asText()).isEqualTo("user:bob");
   }
 
   @Test
