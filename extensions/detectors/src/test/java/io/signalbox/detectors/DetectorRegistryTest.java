@@ -90,7 +90,8 @@ class DetectorRegistryTest {
                 GuardrailStage.INPUT,
                 guards,
                 Json.object().put("text", text),
-                false)
+                false,
+                GuardrailEvaluator.Revealed.NONE)
             .findings()
             .stream()
             .map(it -> it.rule())
