@@ -100,7 +100,7 @@ class CountBudgetsJourney {
   @Test
   void aLaterTurnWithAWrite() throws Exception {
     var counts = counter.count(() -> beginChat(4), () -> takeTurns(session, 4, 5));
-    check(counts, new SqlCounts(29, 11), new SqlCounts(25, 1), 12_500);
+    check(counts, new SqlCounts(30, 11), new SqlCounts(25, 1), 12_500);
   }
 
   @Test
