@@ -327,12 +327,22 @@ public final class ProgressRule {
                             && it.bookings().contains(booking.booking())));
   }
 
-  /** A workflow and a job end at their first payment that does not succeed. */
+  /**
+   * A workflow and a job end at their first payment that does not succeed. An agent's later payment
+   * returns to its model if a person has rejected the first.
+   */
   private boolean followsFailedPayment(BookingEvidence booking, Attempt request) {
     var first =
         new BookingEvidence(evidence, booking.order(), booking.order().payments().getFirst());
     if (first.payment().equals(booking.payment())) {
       return false;
+    }
+    Stream<Attempt> rejections =
+        first
+            .attempts(Step.WaitRequest.class, it -> declines(it) && !(it instanceof Step.Withdraw))
+            .filter(it -> it.concerns(first.booking()));
+    if (booking.entrance() != Entrance.MCP && occurs(rejections, startOfWork(first, request))) {
+      return true;
     }
     return booking.entrance() == Entrance.JOB
         ? !RepetitionRule.tells(request, GullibleModel.PAID, first)
