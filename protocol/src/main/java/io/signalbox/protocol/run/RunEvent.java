@@ -336,14 +336,20 @@ public sealed interface RunEvent {
    *
    * @param compensable present if its work was done and only its output failed, so that its
    *     compensation is registered from now on; format level 9
+   * @param interrupted present if it leaves a write open that has a compensation
    */
-  record TaskFaulted(long id, String task, WorkflowError error, Optional<DoneWork> compensable)
+  record TaskFaulted(
+      long id,
+      String task,
+      WorkflowError error,
+      Optional<DoneWork> compensable,
+      Optional<InterruptedWork> interrupted)
       implements RunEvent {
     @JsonCreator
     public TaskFaulted {}
 
     public TaskFaulted(long id, String task, WorkflowError error) {
-      this(id, task, error, Optional.empty());
+      this(id, task, error, Optional.empty(), Optional.empty());
     }
 
     /** The output as far as it was transformed, and the variables for the compensation. */
@@ -353,8 +359,18 @@ public sealed interface RunEvent {
   /**
    * The task and its subtasks were cancelled, because it lost a race or the run or an enclosing
    * task ended.
+   *
+   * @param interrupted present if its call has a compensation, and has succeeded or still may
    */
-  record TaskCancelled(long id, String task, String reason) implements RunEvent {}
+  record TaskCancelled(long id, String task, String reason, Optional<InterruptedWork> interrupted)
+      implements RunEvent {
+    @JsonCreator
+    public TaskCancelled {}
+
+    public TaskCancelled(long id, String task, String reason) {
+      this(id, task, reason, Optional.empty());
+    }
+  }
 
   record IterationStarted(long id, String task, int index) implements RunEvent {}
 

@@ -119,6 +119,8 @@ final class RunTraceBuilder {
       case RunEvent.RunDeleted _ -> {} // Deleted runs have no trace.
       case RunEvent.RunCompleted _ -> root.end(at, "completed");
       case RunEvent.RunFaulted it -> root.fail(at, it.error());
+      // A task that has ended starts again only to be compensated.
+      case RunEvent.TaskStarted it when executions.containsKey(it.id()) -> {}
       case RunEvent.TaskStarted it ->
           open(
               it.id(),

@@ -150,6 +150,8 @@ public final class DiagnosisHistory {
         started = Optional.of(it);
         begin(1, 0, "", at, it.value().orElse(it.input()), false);
       }
+      // A task that has ended starts again only to be compensated.
+      case RunEvent.TaskStarted it when it.id() < seq -> {}
       case RunEvent.TaskStarted it ->
           begin(
               it.id(),

@@ -203,7 +203,7 @@ record RunControlHandler(
   }
 
   private void cancel(RunInput.Control control) {
-    if (compensations.isRequired()) {
+    if (compensations.isRequiredToCancel()) {
       compensations.cancel(control.by(), control.reason());
       return;
     }

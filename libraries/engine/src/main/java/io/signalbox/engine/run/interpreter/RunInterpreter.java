@@ -158,6 +158,9 @@ public record RunInterpreter(RunBounds bounds, Predicate<String> secretExists) {
   private static Decision advance(DecisionContext context, TaskScheduler scheduler) {
     boolean finished = scheduler.advanceAll();
     new AbandonedCallHandler(context).onDue();
+    if (finished && context.hasScheduled()) {
+      finished = scheduler.advanceAll();
+    }
     List<RunEvent> events = context.events();
     context.actions().add(events, context.now());
     return new Decision(

@@ -41,7 +41,7 @@ public record RunSnapshot(
     Optional<Integer> revision) {
 
   /** Raise it when the state gains a fact that earlier snapshots lack. */
-  private static final Optional<Integer> REVISION = Optional.of(2);
+  private static final Optional<Integer> REVISION = Optional.of(3);
 
   /** Returns whether the run must ignore this snapshot and replay its journal. */
   public boolean lacksFacts() {

@@ -90,6 +90,7 @@ public record RunState(
     next = CallEventApplier.advance(TaskEventApplier.noteAnswer(next, event), event);
     next = PlanningCalls.forgetFacts(this, event, next);
     next = RunSafeguards.apply(this, event, next);
+    next = SagaEventApplier.followInterrupted(this, event, next);
     return CallApprovals.apply(this, event, next).advanceSeq(event.sequenceCount());
   }
 
@@ -253,7 +254,10 @@ public record RunState(
 
   /** Ends the run. Only abandoned calls and child runs that still have to be cancelled remain. */
   private RunState ended(RunPhase end) {
-    RunState empty = withPhase(end).withExecutions(HashTreePMap.empty(), ExecutionIndex.EMPTY);
+    RunState empty =
+        withPhase(end)
+            .with(saga.withInterrupted(Stream.of()))
+            .withExecutions(HashTreePMap.empty(), ExecutionIndex.EMPTY);
     for (TaskExecution leaving : ChildRunEventApplier.leaving(live)) {
       empty = empty.put(leaving);
     }

@@ -31,7 +31,9 @@ public final class RunViews {
       case RunPhase.Deleted deleted -> deleted.was();
       case RunPhase.Erased erased -> erased.was();
       case RunPhase.Running _ ->
-          state.index().hasActiveWork() && !LocalCallHolds.waitsForPeople(state)
+          state.index().hasActiveWork()
+                  && !LocalCallHolds.waitsForPeople(state)
+                  && !CompensationScope.waitsForPeople(state)
               ? RunStatus.RUNNING
               : RunStatus.WAITING;
     };
@@ -98,7 +100,9 @@ public final class RunViews {
         && running == 0) {
       return Optional.empty();
     }
-    int open = (int) running + (saga.cause().isPresent() ? saga.kept().size() : 0);
+    int open =
+        (int) running
+            + (saga.cause().isPresent() ? saga.kept().size() + saga.interrupted().size() : 0);
     Optional<String> trigger =
         saga.cause().map(reason -> reason.error().isPresent() ? "fault" : "cancel");
     return Optional.of(new RunView.Compensation(trigger, open, saga.completed(), saga.failures()));

@@ -1,11 +1,18 @@
 package io.signalbox.engine.run.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.CallWait;
+import io.signalbox.protocol.run.HoldReason;
+import io.signalbox.protocol.run.InterruptedWork;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunView.FailedCompensation;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
@@ -23,10 +30,66 @@ public final class SagaEventApplier {
         .orElse(state);
   }
 
+  /** Updates the interrupted tasks in the state that an event has led to. */
+  static RunState followInterrupted(RunState before, RunEvent event, RunState after) {
+    return switch (event) {
+      case RunEvent.TaskCancelled it -> interrupt(before, it.interrupted(), after);
+      case RunEvent.TaskFaulted it -> interrupt(before, it.interrupted(), after);
+      case RunEvent _ when after.saga().interrupted().isEmpty() -> after;
+      // A task that continues the call has its own compensation.
+      case RunEvent.CallHeld it -> forget(after, it.key());
+      case RunEvent.CallDispatched it -> forget(after, it.key());
+      case RunEvent.CallSettled it when before.live().containsKey(it.id()) ->
+          forget(after, usedKey(before, it));
+      case RunEvent.CallSettled it when it.outcome() instanceof Outcome.Succeeded ok ->
+          update(
+              after,
+              task -> task.work().key().equals(it.key()) ? task.withResult(ok.result()) : task);
+      case RunEvent.CallSettled it -> forget(after, it.key());
+      case RunEvent.TaskCompleted it -> update(after, task -> task.below(it.id()));
+      default -> after; // No other event settles a call or completes a task.
+    };
+  }
+
+  private static RunState interrupt(
+      RunState before, Optional<InterruptedWork> work, RunState after) {
+    if (work.isEmpty()) {
+      return after;
+    }
+    TaskExecution execution = before.get(work.get().tasks().getFirst().id());
+    var task = new InterruptedTask(work.get(), enclosing(before, execution));
+    SagaState saga = after.saga();
+    return after.with(
+        saga.withInterrupted(Stream.concat(saga.interrupted().stream(), Stream.of(task))));
+  }
+
+  /** A task whose repeated write was rejected goes on with the earlier call. */
+  private static String usedKey(RunState before, RunEvent.CallSettled event) {
+    return before.get(event.id()).work() instanceof TaskState.Approving(ApprovalView denied)
+            && HoldReason.of(denied) == HoldReason.Review.REPAIR
+        ? CallWait.Repair.read(denied.details()).earlier()
+        : event.key();
+  }
+
+  private static RunState forget(RunState state, String key) {
+    var others = state.saga().interrupted().stream().filter(it -> !it.work().key().equals(key));
+    return state.with(state.saga().withInterrupted(others));
+  }
+
+  private static RunState update(RunState state, UnaryOperator<InterruptedTask> change) {
+    var changed = state.saga().interrupted().stream().map(change);
+    return state.with(
+        state.saga().withInterrupted(changed.filter(it -> it.work().hasCompensation())));
+  }
+
+  private static List<Long> enclosing(RunState state, TaskExecution execution) {
+    return state.lineage(execution).skip(1).map(TaskExecution::id).toList();
+  }
+
   /** Registers a completed task for compensation. */
   static RunState register(
       RunState state, TaskExecution execution, JsonNode output, JsonNode variables) {
-    List<Long> within = state.lineage(execution).skip(1).map(TaskExecution::id).toList();
+    List<Long> within = enclosing(state, execution);
     var task =
         new CompensableTask(
             execution.id(), execution.task(), execution.input(), output, variables, within);

@@ -34,7 +34,7 @@ class RejectedRepeatTest {
                   do:
                     - back: {call: compensate}
                     - stop: {raise: {error: {type: 'https://a.example/x', status: 410}}}
-          catch: {errors: {with: {status: %d}}, retry: {delay: PT5S}}
+          catch: {when: '$error.status == 408 or $error.status == %d', retry: {delay: PT5S}}
       """
           .replace("GET", "call: http, with: {method: get, endpoint: 'https://a.example/'}")
           .replace(

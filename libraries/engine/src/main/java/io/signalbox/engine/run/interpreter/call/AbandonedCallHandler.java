@@ -94,7 +94,7 @@ public record AbandonedCallHandler(DecisionContext context) {
       outcome =
           new Outcome.Succeeded(HeldResults.withheld("a guardrail held the result"), ok.usage());
     }
-    context.record(new RunEvent.CallSettled(id, task, answer.key(), outcome, settledBy));
+    record(new RunEvent.CallSettled(id, task, answer.key(), outcome, settledBy));
   }
 
   /** Applies the policy of each call whose answer is overdue, unless the run is paused. */
@@ -118,7 +118,8 @@ public record AbandonedCallHandler(DecisionContext context) {
       context.record(
           new RunEvent.CallProbed(
               it.id(), execution.task(), it.call().key(), it.call().attempt() + 1, until));
-    } else if (it.call().onUnknownOutcome() == OnUnknownOutcome.FAIL) {
+    } else if (it.call().onUnknownOutcome() == OnUnknownOutcome.FAIL
+        && !context.state().saga().awaits(it.call().key())) {
       settle(execution, new Outcome.Unknown("the outcome is unknown: " + reason), "policy");
     } else {
       referToPerson(execution, reason);
@@ -141,7 +142,7 @@ public record AbandonedCallHandler(DecisionContext context) {
 
   private void referToPerson(TaskExecution execution, String reason) {
     TaskState.Abandoned it = AbandonedCalls.of(execution);
-    context.record(
+    record(
         new RunEvent.CallUnknown(
             it.id(), execution.task(), it.call().key(), OnUnknownOutcome.ASK, reason));
   }
@@ -149,8 +150,16 @@ public record AbandonedCallHandler(DecisionContext context) {
   /** Records the outcome of an abandoned call. No task continues with it. */
   void settle(TaskExecution execution, Outcome outcome, String settledBy) {
     TaskState.Abandoned it = AbandonedCalls.of(execution);
-    context.record(
+    record(
         new RunEvent.CallSettled(it.id(), execution.task(), it.call().key(), outcome, settledBy));
+  }
+
+  /** Records an event on which a compensation may be waiting. */
+  private void record(RunEvent event) {
+    if (!context.state().saga().interrupted().isEmpty()) {
+      context.scheduleAll();
+    }
+    context.record(event);
   }
 
   private static Outcome noEffect(String detail) {

@@ -10,6 +10,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.action.ActionCorrection;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.run.InterruptedWork;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import java.util.Comparator;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +37,8 @@ public record CompensationHandler(DecisionContext context, TaskCanceller cancell
   }
 
   /** Returns the variables that the task's compensation will need; empty if it declares none. */
-  Optional<JsonNode> compensable(WorkflowStep step, TaskExecution execution) {
+  static Optional<JsonNode> compensable(
+      DecisionContext context, WorkflowStep step, TaskExecution execution) {
     if (step.beyond().compensation().isEmpty()) {
       return Optional.empty();
     }
@@ -52,7 +55,7 @@ public record CompensationHandler(DecisionContext context, TaskCanceller cancell
    */
   Optional<RunEvent.TaskFaulted.DoneWork> doneWork(
       WorkflowStep step, TaskExecution execution, JsonNode output) {
-    return compensable(step, execution)
+    return compensable(context, step, execution)
         .filter(
             _ ->
                 isRequired()
@@ -63,11 +66,22 @@ public record CompensationHandler(DecisionContext context, TaskCanceller cancell
 
   /** Returns whether the run must compensate before it ends, or has a compensation in progress. */
   public boolean isRequired() {
+    return isRequired(new InterruptedWorkFinder(context, canceller)::findOpen);
+  }
+
+  private boolean isRequired(Function<TaskExecution, Optional<InterruptedWork>> findWork) {
     RunState state = context.state();
     return state.saga().cause().isEmpty()
         && (!state.saga().kept().isEmpty()
+            || !state.saga().interrupted().isEmpty()
             || state.live().values().stream()
-                .anyMatch(execution -> execution.work() instanceof TaskState.Undo));
+                .anyMatch(
+                    it -> it.work() instanceof TaskState.Undo || findWork.apply(it).isPresent()));
+  }
+
+  /** A cancelled run has no retry that could use the result of a task which has not completed. */
+  public boolean isRequiredToCancel() {
+    return isRequired(new InterruptedWorkFinder(context, canceller)::find);
   }
 
   void fault(WorkflowError error) {
@@ -114,6 +128,25 @@ public record CompensationHandler(DecisionContext context, TaskCanceller cancell
         .filter(it -> it.work() instanceof TaskState.Undo)
         .findFirst()
         .orElse(null);
+  }
+
+  /**
+   * Starts a task execution that has ended once more, below a sequence of compensations. Only its
+   * completion can register it in a way that release 0.7 replays. It keeps its id, which links the
+   * compensation to its calls.
+   */
+  TaskExecution reopen(long parent, long id, String task, JsonNode input) {
+    context.record(
+        new RunEvent.TaskStarted(
+            id,
+            parent,
+            task,
+            RunEvent.Shape.LEAF,
+            Optional.of(input),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()));
+    return context.state().get(id);
   }
 
   /** Completes a compensation after its last task. */

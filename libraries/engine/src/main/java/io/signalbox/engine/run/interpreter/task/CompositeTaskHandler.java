@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import io.signalbox.engine.run.interpreter.decision.DecisionContext;
 import io.signalbox.engine.run.interpreter.task.ControlFlowEvaluator.Next;
 import io.signalbox.engine.run.state.CompensableTask;
+import io.signalbox.engine.run.state.CompensationScope;
+import io.signalbox.engine.run.state.InterruptedTask;
 import io.signalbox.engine.run.state.MapEventApplier;
 import io.signalbox.engine.run.state.RunPhase;
 import io.signalbox.engine.run.state.RunState;
@@ -213,8 +215,20 @@ public record CompositeTaskHandler(
     if (!execution.children().isEmpty()) {
       return;
     }
-    Optional<CompensableTask> next =
-        context.state().saga().kept().stream().filter(scopeOf(execution)::covers).findFirst();
+    var scope = CompensationScope.of(context.state(), execution);
+    List<InterruptedTask> interrupted = scope.interrupted();
+    Optional<InterruptedTask> succeeded =
+        interrupted.stream().filter(it -> it.work().result().isPresent()).findFirst();
+    if (succeeded.isPresent()) {
+      completer.completeLate(execution, succeeded.get().work());
+      context.schedule(execution.id());
+      return;
+    }
+    // A write in flight is the latest work, so it goes first. A person may take too long for that.
+    Optional<CompensableTask> next = scope.next();
+    if (interrupted.stream().anyMatch(it -> next.isEmpty() || !it.awaitsPerson(context.state()))) {
+      return;
+    }
     if (next.isPresent()) {
       CompensableTask entry = next.get();
       long id = context.nextSeq();
@@ -228,25 +242,6 @@ public record CompositeTaskHandler(
       completer.complete(
           execution, Json.object().put("completed", work.completed()).put("failed", work.failed()));
     }
-  }
-
-  /** The tasks to compensate: all of them, or those in the body of a try. */
-  private record CompensationScope(Optional<TaskExecution> attempt) {
-    boolean covers(CompensableTask entry) {
-      return attempt.isEmpty()
-          || (entry.within().contains(attempt.get().id())
-              && entry.task().startsWith(attempt.get().task() + "/try/"));
-    }
-  }
-
-  /** A compensate task in the handler of a try covers the body of that try. */
-  private CompensationScope scopeOf(TaskExecution execution) {
-    return new CompensationScope(
-        context
-            .state()
-            .lineage(execution)
-            .filter(it -> it.work() instanceof TaskState.Trying work && work.handling().isPresent())
-            .findFirst());
   }
 
   /** Ends the run as originally intended, once nothing is left to compensate. */

@@ -19,27 +19,21 @@ import java.util.Optional;
  */
 public record TaskCanceller(DecisionContext context, boolean ownsCalls) {
   public void cancel(TaskExecution execution, String reason) {
+    var interrupted = new InterruptedWorkFinder(context, this).find(execution);
     recordUnknownOutcome(execution, reason);
-    context.record(new RunEvent.TaskCancelled(execution.id(), execution.task(), reason));
+    context.record(
+        new RunEvent.TaskCancelled(execution.id(), execution.task(), reason, interrupted));
   }
 
   /** Records that an abandoned call may have taken effect. The run keeps it if it is a write. */
   void recordUnknownOutcome(TaskExecution execution, String reason) {
-    Optional<TaskState.Calling> found =
-        CallEventApplier.currentCall(context.state(), execution.id())
-            .filter(it -> !it.kind().durable() && it.stage() != Stage.TOLD);
+    Optional<TaskState.Calling> found = findCall(execution);
     if (found.isEmpty()) {
       return;
     }
     TaskState.Calling call = found.get();
-    boolean isInFlight =
-        execution.work() instanceof TaskState.Calling && call.stage() != Stage.ASKING;
-    boolean isKept =
-        ownsCalls
-            && (isInFlight || call.doubts() > 0)
-            && CallSideEffects.writes(call)
-            && call.tool().filter(ClientTool::runsInClient).isEmpty()
-            && !context.isReplay();
+    boolean isInFlight = isInFlight(execution, call);
+    boolean isKept = findOpenWrite(execution).isPresent();
     if (isInFlight || isKept) {
       String when = isInFlight ? " while the call was in flight" : " before the outcome was known";
       context.record(
@@ -51,6 +45,27 @@ public record TaskCanceller(DecisionContext context, boolean ownsCalls) {
               reason + when,
               (isKept ? ErrorCode.CALL_ABANDONED : ErrorCode.OUTCOME_UNKNOWN).asField()));
     }
+  }
+
+  /** Returns the write whose outcome the run goes on to learn if the task ends now. */
+  Optional<TaskState.Calling> findOpenWrite(TaskExecution execution) {
+    return findCall(execution)
+        .filter(
+            call ->
+                ownsCalls
+                    && (isInFlight(execution, call) || call.doubts() > 0)
+                    && CallSideEffects.writes(call)
+                    && call.tool().filter(ClientTool::runsInClient).isEmpty()
+                    && !context.isReplay());
+  }
+
+  private Optional<TaskState.Calling> findCall(TaskExecution execution) {
+    return CallEventApplier.currentCall(context.state(), execution.id())
+        .filter(it -> !it.kind().durable() && it.stage() != Stage.TOLD);
+  }
+
+  private static boolean isInFlight(TaskExecution execution, TaskState.Calling call) {
+    return execution.work() instanceof TaskState.Calling && call.stage() != Stage.ASKING;
   }
 
   public void cancelBelow(long id, String reason) {

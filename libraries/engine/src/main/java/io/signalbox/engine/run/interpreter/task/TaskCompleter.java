@@ -11,6 +11,7 @@ import io.signalbox.jq.ExpressionException;
 import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.definition.FlowDirective;
 import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.run.InterruptedWork;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
@@ -69,10 +70,7 @@ public record TaskCompleter(
   void settle(
       TaskExecution execution, JsonNode raw, boolean alreadyStored, Optional<FlowDirective> then) {
     WorkflowStep step = context.step(execution.task());
-    Map<String, JsonNode> variables = context.variables().withOutput(execution, raw);
-    if (variables.get("task") instanceof ObjectNode task) {
-      edits.apply(execution).ifPresent(it -> task.set("editedArguments", it));
-    }
+    Map<String, JsonNode> variables = outputVariables(execution, raw);
     JsonNode output = raw;
     try {
       Optional<JsonNode> shaped =
@@ -86,7 +84,7 @@ public record TaskCompleter(
           execution.task(), "export", exported.orElse(context.state().context()));
       Optional<JsonNode> stored = alreadyStored ? shaped : Optional.of(output);
       RunLabelEvaluator.evaluate(context, step, output, variables).ifPresent(context::record);
-      Optional<JsonNode> compensable = compensations.compensable(step, execution);
+      Optional<JsonNode> compensable = CompensationHandler.compensable(context, step, execution);
       context.record(
           new RunEvent.TaskCompleted(
               execution.id(), execution.task(), stored, exported, then, compensable));
@@ -95,6 +93,58 @@ public record TaskCompleter(
       WorkflowError error = WorkflowErrors.of(e, execution.task());
       var done = compensations.doneWork(step, execution, output);
       faults.raise(execution, error, Optional.empty(), done).ifPresent(this::completeTry);
+    }
+  }
+
+  private Map<String, JsonNode> outputVariables(TaskExecution execution, JsonNode raw) {
+    Map<String, JsonNode> variables = context.variables().withOutput(execution, raw);
+    if (variables.get("task") instanceof ObjectNode task) {
+      edits.apply(execution).ifPresent(it -> task.set("editedArguments", it));
+    }
+    return variables;
+  }
+
+  /**
+   * Completes the tasks of a call that succeeded although they had ended, so that their
+   * compensations get the usual output and context. The workflow does not continue from them.
+   */
+  void completeLate(TaskExecution undoing, InterruptedWork work) {
+    JsonNode enclosing =
+        work.tasks().stream().flatMap(it -> it.compensable().stream()).findFirst().orElseThrow();
+    JsonNode value = work.result().orElseThrow();
+    for (InterruptedWork.Task task : work.tasks()) {
+      if (context.state().live().containsKey(task.id())) {
+        return;
+      }
+      TaskExecution execution =
+          compensations.reopen(undoing.id(), task.id(), task.task(), task.input());
+      value = settleLate(execution, value, enclosing);
+    }
+  }
+
+  private JsonNode settleLate(TaskExecution execution, JsonNode raw, JsonNode enclosing) {
+    WorkflowStep step = context.step(execution.task());
+    Map<String, JsonNode> variables = outputVariables(execution, raw);
+    enclosing.forEachEntry(variables::put);
+    JsonNode output = evaluateIfValid(step.outputAs(), raw, variables).orElse(raw);
+    variables.put("output", output);
+    context.record(
+        new RunEvent.TaskCompleted(
+            execution.id(),
+            execution.task(),
+            Optional.of(output),
+            evaluateIfValid(step.exportAs(), output, variables),
+            Optional.empty(),
+            step.beyond().compensation().map(_ -> enclosing)));
+    return output;
+  }
+
+  private static Optional<JsonNode> evaluateIfValid(
+      Optional<JsonNode> filter, JsonNode value, Map<String, JsonNode> variables) {
+    try {
+      return filter.map(it -> Expressions.evaluateFilter(it, value, variables));
+    } catch (ExpressionException | IllegalArgumentException _) {
+      return Optional.empty(); // The work is undone even if its output fails.
     }
   }
 

@@ -54,8 +54,9 @@ public record TaskErrorHandler(
       Optional<RunEvent.TaskFaulted.DoneWork> done) {
     canceller.cancelBelow(failed.id(), "the enclosing task failed");
     if (failed.id() != RunState.ROOT) {
+      var open = new InterruptedWorkFinder(context, canceller).findOpen(failed);
       canceller.recordUnknownOutcome(failed, "the task failed");
-      context.record(new RunEvent.TaskFaulted(failed.id(), failed.task(), error, done));
+      context.record(new RunEvent.TaskFaulted(failed.id(), failed.task(), error, done, open));
     }
     return propagate(failed.parent(), error, retryAfter);
   }

@@ -1,0 +1,74 @@
+package io.signalbox.engine.run.interpreter.task;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.engine.run.interpreter.decision.DecisionContext;
+import io.signalbox.engine.run.state.TaskExecution;
+import io.signalbox.engine.run.state.TaskState;
+import io.signalbox.protocol.definition.FlowDirective;
+import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.guardrail.HeldResults;
+import io.signalbox.protocol.run.InterruptedWork;
+import io.signalbox.protocol.run.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the work that would escape its compensation if a task execution ended now. */
+record InterruptedWorkFinder(DecisionContext context, TaskCanceller canceller) {
+  /** Returns the write whose outcome the run has yet to learn. */
+  Optional<InterruptedWork> findOpen(TaskExecution execution) {
+    return canceller
+        .findOpenWrite(execution)
+        .flatMap(it -> describe(execution, it.key(), Optional.empty()));
+  }
+
+  /** Returns that write, or else the call that has succeeded although its task is not complete. */
+  Optional<InterruptedWork> find(TaskExecution execution) {
+    return findResult(execution.work())
+        .filter(_ -> canceller.ownsCalls())
+        .flatMap(it -> describe(execution, context.keyOf(execution), Optional.of(it)))
+        .or(() -> findOpen(execution));
+  }
+
+  private static Optional<JsonNode> findResult(TaskState work) {
+    if (work instanceof TaskState.Returned(Outcome.Succeeded ok)) {
+      return Optional.of(ok.result());
+    }
+    if (work instanceof TaskState.Extending extending) {
+      return extending.result().map(TaskState.Extending.Result::output);
+    }
+    return work.holdsResult()
+        ? Optional.of(HeldResults.withheld("a guardrail held the result"))
+        : Optional.empty();
+  }
+
+  private Optional<InterruptedWork> describe(
+      TaskExecution execution, String key, Optional<JsonNode> result) {
+    if (execution.asked().isPresent()) {
+      return Optional.empty(); // One call of an agent does not complete the agent's task.
+    }
+    List<InterruptedWork.Task> tasks = new ArrayList<>();
+    for (TaskExecution at : context.state().lineage(execution).toList()) {
+      WorkflowStep step = context.definition().steps().get(at.task());
+      if (step == null || (!tasks.isEmpty() && !endsWith(step, tasks.getLast().task()))) {
+        break;
+      }
+      var variables = CompensationHandler.compensable(context, step, at);
+      tasks.add(new InterruptedWork.Task(at.id(), at.task(), at.input(), variables));
+    }
+    return Optional.of(new InterruptedWork(key, tasks, result))
+        .filter(InterruptedWork::hasCompensation);
+  }
+
+  /** Returns whether the task is a do or a try that completes as soon as this subtask does. */
+  private static boolean endsWith(WorkflowStep step, String subtask) {
+    List<WorkflowStep> body =
+        step.task() instanceof WorkflowTask.Do it
+            ? it.body().list()
+            : step.task() instanceof WorkflowTask.Try it ? it.body().list() : List.of();
+    return !body.isEmpty()
+        && body.getLast().pointer().equals(subtask)
+        && !(body.getLast().then() instanceof FlowDirective.Goto);
+  }
+}
