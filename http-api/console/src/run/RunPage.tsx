@@ -33,7 +33,7 @@ import { ResumeButton } from './ResumeButton'
 import { states } from './states'
 import { RunRecord, StepPanel } from './StepPanel'
 import { useHistory } from './useHistory'
-import { canRetry, pointer, describeStatus, type Run } from './describe'
+import { canRetry, isUndone, pointer, describeStatus, type Run } from './describe'
 
 // Most runs have no conversation, so the Markdown parser is loaded only when one is shown.
 const CrewConversation = lazy(() => import('../crews/Conversation'))
@@ -149,7 +149,7 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
           <Suspense>{!isBuiltIn && modelCalls}</Suspense>
         </div>
         <div className={css.side}>
-          {!erasure && <Diagnosis id={run.id} status={run.status} compensated={!!run.compensation?.cause} find={showsSteps && workflow.main ? showStep : undefined} />}
+          {!erasure && <Diagnosis id={run.id} status={run.status} compensated={isUndone(run)} find={showsSteps && workflow.main ? showStep : undefined} />}
           {showsSteps && selected && <StepPanel run={run} block={selected} state={stateOf(selected)} history={history} />}
           <ExternalCalls namesSteps={showsSteps} calls={history.calls.filter(({ target, model }) => !target.startsWith('conversation.') && !(isJob && model))} />
           {named.length === 0 && showsSteps && <AgentMessages calls={history.calls} workflow={run.workflow.name} />}

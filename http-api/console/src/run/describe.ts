@@ -15,8 +15,9 @@ export const pointer = ({ path }: { path: readonly (string | number)[] }) => pat
 
 export const stepHeading = (pointer: string) => heading(pointer.split('/').at(-1)?.replaceAll('~1', '/').replaceAll('~0', '~') ?? '')
 
-/** A job would repeat its calls, and a compensated run has undone its steps, so the gateway retries neither. */
-export const canRetry = (run: Run): boolean => run.status === 'faulted' && !run.compensation?.cause && !isJob(run)
+/** A job would repeat its calls, and a compensated run has undone its steps, so the gateway retries neither. A failed compensation can be continued. */
+export const canRetry = (run: Run): boolean => run.status === 'faulted' && !isUndone(run) && !isJob(run)
+export const isUndone = ({ compensation }: Run): boolean => !!compensation?.cause && compensation.failed.length === 0
 
 /** Describes the status of a run as a page title and an explanatory sentence. */
 export function describeStatus(run: Run, approval: Approval | undefined, now: number, hasWarnings = false): { title: string; lead: string } {

@@ -757,7 +757,7 @@ paths:
         Continues a faulted run from the task that failed, or from an enclosing or earlier `task`. A completed write is not sent
         again. Its result is reused, or an approval is requested if its arguments have changed. Returns 409 for a job, and for a
         completed `task` that has written or that a write has followed. With the safe defaults, a write whose outcome is unknown
-        needs `resendUnknown`.
+        needs `resendUnknown`. If a compensation of the run has failed, a retry without `task` continues only the compensations.
       tags: [runs]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {task: {type: string, format: json-pointer}, resendUnknown: {type: boolean, description: Confirms that the writes whose outcome is unknown had no effect.}}}}}}

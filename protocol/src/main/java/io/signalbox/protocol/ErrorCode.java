@@ -302,7 +302,7 @@ public enum ErrorCode {
   COMPENSATION_FAILED(
       Category.TASKS,
       "At least one compensation failed while the run was being cancelled.",
-      "Undo the affected steps manually."),
+      "Remove the cause and retry the run, which continues only the failed compensations."),
   RUNTIME_ERROR(
       Category.TASKS,
       "A task failed for a reason that has no more specific code.",

@@ -114,7 +114,8 @@ public sealed interface RunEvent {
   }
 
   /**
-   * The first event of every run. {@code value} is the input after {@code input.from}.
+   * The first event of every run. {@code value} is the input after {@code input.from}. The retry of
+   * a compensated run records it again, to continue the failed compensations.
    *
    * @param secretTag the tag that identifies this run's secret markers; absent if the definition
    *     has no secrets

@@ -200,8 +200,8 @@ public record RunProjection(
             open.values().removeIf(it -> !isAbandoned(it));
         case RunEvent.RunForked _ -> open.values().removeIf(OpenTaskTracker::isAbandoned);
         case RunEvent.RunDeleted _, RunEvent.RunErased _ -> open.clear();
-        case RunEvent.RunStarted _ -> open.clear();
-        case RunEvent.RunSuspended _,
+        case RunEvent.RunStarted _,
+            RunEvent.RunSuspended _,
             RunEvent.RunResumed _,
             RunEvent.RunRetried _,
             RunEvent.TaskSkipped _,

@@ -7,6 +7,7 @@ import io.signalbox.engine.run.job.UnfinishedJobCheck;
 import io.signalbox.engine.run.state.AbandonedCalls;
 import io.signalbox.engine.run.state.RunStartInfo;
 import io.signalbox.engine.run.state.RunState;
+import io.signalbox.engine.run.state.SagaState;
 import io.signalbox.engine.run.state.TaskExecution;
 import io.signalbox.engine.run.state.TaskState;
 import io.signalbox.protocol.ErrorCode;
@@ -16,6 +17,7 @@ import io.signalbox.protocol.run.CallTimeline.Recorded;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -113,6 +115,17 @@ public final class DiagnosisHistory {
     return state.saga().cause().isPresent();
   }
 
+  /** Returns the failed compensations that a retry would continue instead of the workflow. */
+  List<RunView.FailedCompensation> unfinishedCompensations() {
+    return SagaState.isUnfinished(state) ? state.saga().unfinishedFailures() : List.of();
+  }
+
+  /** Returns whether a compensation waits for a person to resolve this task's call. */
+  boolean delaysCompensation(TaskRecord task) {
+    return state.saga().interrupted().stream()
+        .anyMatch(it -> it.id() == task.id && it.awaitsPerson(state));
+  }
+
   Stream<Recorded<RunEvent>> events() {
     return batches.stream().flatMap(it -> CallTimeline.eventsOf(it).stream());
   }
@@ -146,7 +159,7 @@ public final class DiagnosisHistory {
 
   private void append(RunEvent event, long seq, Instant at) {
     switch (event) {
-      case RunEvent.RunStarted it -> {
+      case RunEvent.RunStarted it when started.isEmpty() -> {
         started = Optional.of(it);
         begin(1, 0, "", at, it.value().orElse(it.input()), false);
       }
@@ -209,7 +222,9 @@ public final class DiagnosisHistory {
       case RunEvent.RunCompleted it ->
           hasGivenUp =
               started.isPresent() && CallSample.hasGivenUp(started.get().workflow(), it.output());
-      case RunEvent.RunRetried _ -> faulted = Optional.empty();
+      case RunEvent.RunRetried _
+          when state.saga().cause().flatMap(SagaState.Cause::error).isEmpty() ->
+          faulted = Optional.empty();
       case RunEvent.RunCancelled _, RunEvent.RunSuspended _, RunEvent.RunFrozen _ ->
           stopped = Optional.of(new Recorded<>(event, seq, at));
       case RunEvent.RunResumed _, RunEvent.RunThawed _ -> stopped = Optional.empty();

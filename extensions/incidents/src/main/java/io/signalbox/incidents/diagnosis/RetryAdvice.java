@@ -21,6 +21,17 @@ record RetryAdvice(String text, Optional<String> from, boolean needsMigration) {
   /** Returns the advice for the most likely cause of the fault. */
   static RetryAdvice of(DiagnosisHistory history, Finding finding) {
     String task = finding.cause().task();
+    var unfinished = history.unfinishedCompensations();
+    if (!unfinished.isEmpty()) {
+      return new RetryAdvice(
+          "The compensation %s%s failed, so the work that it undoes still stands: %s. Remove that cause, then run `signalbox runs retry RUN`. The retry only continues the compensations that are left."
+              .formatted(
+                  unfinished.getFirst().task(),
+                  unfinished.size() > 1 ? " and %d more".formatted(unfinished.size() - 1) : "",
+                  DiagnosisMessages.describe(unfinished.getFirst().error())
+                      .replaceFirst("\\.$", "")),
+          Optional.empty());
+    }
     if (history.isCompensated()) {
       return new RetryAdvice(
           "The run undoes its completed tasks, so it cannot be retried. Remove the cause and start a new run. That repeats every write without a compensation, so check the history for those first.",

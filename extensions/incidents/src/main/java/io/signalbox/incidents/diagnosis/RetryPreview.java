@@ -105,7 +105,8 @@ public record RetryPreview(
       DiagnosisHistory history = query.load(run);
       List<RunWork.Doubt> doubts =
           history.status == RunStatus.WAITING ? RunWork.read(query, run).doubts() : List.of();
-      if ((history.faulted.isEmpty() && doubts.isEmpty()) || history.isCompensated()) {
+      if ((history.faulted.isEmpty() && doubts.isEmpty())
+          || (history.isCompensated() && history.unfinishedCompensations().isEmpty())) {
         return skip(run.id(), "The run is no longer faulted, or it has undone its tasks.");
       }
       RunStartInfo start = history.startInfo().orElseThrow();
@@ -184,6 +185,7 @@ public record RetryPreview(
 
     private void addCalls(DiagnosisHistory history, Optional<String> from, boolean mayRewind)
         throws SQLException {
+      boolean onlyUndoes = from.isEmpty() && !history.unfinishedCompensations().isEmpty();
       Optional<String> first = from.or(() -> history.faulted.map(it -> it.event().instance()));
       Predicate<TaskRecord> isFirstTask =
           it -> first.equals(Optional.of(it.task)) && !it.isCallOfAgent();
@@ -191,7 +193,10 @@ public record RetryPreview(
       // A child that earlier retries have resumed belongs to several executions.
       Map<String, Boolean> isChildRestarted = new LinkedHashMap<>();
       for (TaskRecord task : history.executions()) {
-        boolean isRestarted = task.id >= since || task.isOpen() || task.isCancelled;
+        if (onlyUndoes && !task.isInFailedCompensation()) {
+          continue;
+        }
+        boolean isRestarted = onlyUndoes || task.id >= since || task.isOpen() || task.isCancelled;
         // A result that an earlier retry has used again belongs to another execution.
         if (task.call.filter(it -> it.id() == task.id).isPresent()) {
           addCall(task, isRestarted);

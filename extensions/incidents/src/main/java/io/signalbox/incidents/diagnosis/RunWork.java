@@ -186,7 +186,9 @@ public final class RunWork {
             .max()
             .orElse(0);
     String namespace = history.started.map(it -> it.workflow().namespace()).orElse("");
-    isRejected |= isLatest && history.hasEndedByRejection();
+    // A rejection stops the workflow, but not the compensations that are left of it.
+    boolean onlyUndoes = !history.unfinishedCompensations().isEmpty();
+    isRejected |= isLatest && !onlyUndoes && history.hasEndedByRejection();
     // A child that the latest retry has resumed was started by an earlier execution.
     Set<String> resumed =
         history.executions().stream()
@@ -203,6 +205,7 @@ public final class RunWork {
       boolean isHandled = task.ancestors().anyMatch(it -> it.caught.isPresent() && it.isOpen());
       boolean isCurrent =
           isLatest
+              && (!onlyUndoes || task.isInFailedCompensation())
               && !task.isIn(CallState.SUCCEEDED)
               && (task.isOpen()
                   || isHandled

@@ -2,6 +2,7 @@ package io.signalbox.incidents.diagnosis;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.engine.run.state.ChildRunCall;
+import io.signalbox.engine.run.state.SagaEventApplier;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallTimeline;
@@ -139,6 +140,14 @@ final class TaskRecord {
         .filter(it -> it.kind() != CallKind.APPROVAL && !it.target().isEmpty())
         .map(CallTimeline.Request::target)
         .orElse(task.substring(task.lastIndexOf('/') + 1));
+  }
+
+  boolean isInFailedCompensation() {
+    return ancestors().anyMatch(it -> it.isCompensation() && it.error.isPresent());
+  }
+
+  boolean isCompensation() {
+    return task.endsWith(SagaEventApplier.COMPENSATE_POINTER);
   }
 
   boolean isOpen() {

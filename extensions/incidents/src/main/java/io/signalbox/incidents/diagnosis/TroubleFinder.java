@@ -59,11 +59,29 @@ record TroubleFinder(RunFacts facts, DiagnosisHistory history) {
         FailedCallFinder.errorOf(task)
             .filter(it -> !INTENDED.contains(it.event().errorCode()))
             .map(it -> trouble(task, reasonOf(task, it.event()), it.at()))
-            .ifPresent(it -> calls.add(it.withQuiet(isUnattended() && task.equals(fatal))));
+            .ifPresent(
+                it ->
+                    calls.add(
+                        it.withQuiet(
+                            (isUnattended() && task.equals(fatal))
+                                || history.delaysCompensation(task))));
       }
     }
     history.executions().forEach(it -> findStuck(it).ifPresent(calls::add));
-    findFault(failed).ifPresent(it -> calls.add(it.withQuiet(isUnattended())));
+    // Whoever cancelled the run or got its error believes that its work is undone.
+    for (var it : history.unfinishedCompensations()) {
+      Reason reason = Reason.of(ErrorCode.COMPENSATION_FAILED, Optional.empty());
+      CallSeries series = facts.seriesOf("", CallSample.stepOf(it.task()));
+      calls.add(
+          trouble(series, reason, history.faults().toList().getLast().at(), it.task())
+              .withQuiet(true));
+    }
+    findFault(failed)
+        .filter(
+            it ->
+                history.unfinishedCompensations().isEmpty()
+                    || !it.reason().code().equals(ErrorCode.COMPENSATION_FAILED.id()))
+        .ifPresent(it -> calls.add(it.withQuiet(isUnattended())));
     history
         .findUnfinishedJob()
         .map(it -> trouble(facts.series(), Reason.UNFINISHED_JOB, it.at(), ""))

@@ -1,6 +1,7 @@
 package io.signalbox.incidents.repair;
 
 import io.signalbox.incidents.diagnosis.RunWork;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.LowerCaseEnum;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
@@ -75,9 +76,25 @@ record Repair(
       return error.equals(UNKNOWN);
     }
 
+    boolean isOfCompensation() {
+      return task.equals("/compensate");
+    }
+
     static Fault of(RunView run) {
       WorkflowError error = run.error().orElseThrow();
-      String task = error.instance().replaceFirst(".*/", "/");
+      // The run ends with the same error whether or not its compensations succeed.
+      boolean hasRaised = error.errorCode() == ErrorCode.ERROR_RAISED;
+      Optional<RunView.FailedCompensation> failed =
+          run.compensation()
+              .filter(it -> it.cause().isPresent() || hasRaised)
+              .flatMap(it -> it.failed().reversed().stream().findFirst());
+      return failed
+          .map(it -> of(run, it.error(), it.task()))
+          .orElseGet(() -> of(run, error, error.instance()));
+    }
+
+    private static Fault of(RunView run, WorkflowError error, String pointer) {
+      String task = pointer.replaceFirst(".*/", "/");
       return new Fault(
           run.endedAt().orElseThrow(), error.status() + " " + error.errorCode().id(), task);
     }

@@ -130,6 +130,8 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
         mayResend && run.status() == RunStatus.WAITING ? findDoubts(id) : List.of();
     if (!doubts.isEmpty()) {
       onDoubts(item, id, doubts);
+    } else if (isUndoneSince(run, item)) {
+      settle(item, State.REPAIRED, "");
     } else if (run.status() == RunStatus.FAULTED) {
       Fault fault = Fault.of(run);
       if (item.fault().orElse(fault).at().equals(fault.at())) {
@@ -145,6 +147,17 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
     } else {
       onUnfinished(item, run.waitingFor().stream().map(RunView.WaitingFor::kind).toList());
     }
+  }
+
+  /** A run whose compensations were continued is repaired although it does not complete. */
+  private static boolean isUndoneSince(RunView run, RepairStore.Item item) {
+    return run.compensation()
+            .filter(it -> it.cause().isPresent() && it.failed().isEmpty())
+            .isPresent()
+        && item.fault()
+            .filter(
+                it -> it.isOfCompensation() && run.endedAt().filter(it.at()::isBefore).isPresent())
+            .isPresent();
   }
 
   private void onDoubts(RepairStore.Item item, RunId run, List<RunWork.Doubt> doubts) {

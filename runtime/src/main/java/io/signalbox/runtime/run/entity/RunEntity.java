@@ -475,7 +475,7 @@ public final class RunEntity
   /** The state has only active work, so a retry finds the completed writes in the journal. */
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> planRetry(
       RunCommand.Control request, RunState state) {
-    var planner = new RetryPlanner(request.task());
+    var planner = new RetryPlanner(request.task(), request.parentAttempt());
     var startInfo = state.startInfo();
     var parent =
         startInfo.parent().filter(it -> it.awaited() && !request.by().endsWith(":" + it.run()));

@@ -6,6 +6,7 @@ import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.engine.run.state.AttemptHistory;
 import io.signalbox.engine.run.state.RunState;
 import io.signalbox.engine.run.state.RunViews;
+import io.signalbox.engine.run.state.SagaState;
 import io.signalbox.engine.run.state.StepCursor;
 import io.signalbox.engine.run.state.TaskExecution;
 import io.signalbox.engine.run.state.TaskState;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -32,6 +34,7 @@ import java.util.stream.Stream;
  */
 public final class RetryPlanner {
   private final Optional<String> task;
+  private final int parentAttempt;
   private final WriteHistory writes = new WriteHistory();
 
   /** The subtasks that have started and not completed, by their parent and their pointer. */
@@ -41,6 +44,10 @@ public final class RetryPlanner {
   private final Map<Long, NamedTask> named = new HashMap<>();
 
   private final Set<Long> completedNamed = new HashSet<>();
+
+  /** The latest compensation of each task execution. */
+  private final Map<Long, RunEvent.CompensationStarted> compensations = new HashMap<>();
+
   private List<Long> failedLineage = List.of();
 
   /** The first attempt of a subtask, with its place in its parent's list and its context. */
@@ -61,7 +68,18 @@ public final class RetryPlanner {
 
   /** Creates a planner for a retry from this task, or else from the failed one. */
   public RetryPlanner(Optional<String> task) {
+    this(task, 0);
+  }
+
+  /** Creates a planner for a retry that this attempt of the run's parent causes, or none if 0. */
+  public RetryPlanner(Optional<String> task, int parentAttempt) {
     this.task = task;
+    this.parentAttempt = parentAttempt;
+  }
+
+  /** A parent's retry, and one that names a task, want the workflow to go on instead. */
+  static boolean continuesCompensations(RunState state, Optional<String> task, int parentAttempt) {
+    return task.isEmpty() && parentAttempt == 0 && SagaState.isUnfinished(state);
   }
 
   /** Returns a retry with the plan for this journal, and any other input unchanged. */
@@ -69,7 +87,7 @@ public final class RetryPlanner {
     if (!(input instanceof RunInput.Control control) || control.verb() != RunCommand.Verb.RETRY) {
       return input;
     }
-    var planner = new RetryPlanner(control.task());
+    var planner = new RetryPlanner(control.task(), control.parentAttempt());
     journal.forEach(planner::apply);
     return control.with(planner.plan());
   }
@@ -120,10 +138,12 @@ public final class RetryPlanner {
       case RunEvent.TaskReturned it -> forget(it.id());
       case RunEvent.RunForked it when it.value().isPresent() -> forget(RunState.ROOT);
       // Undone tasks must run again, so a retry starts before everything that encloses them.
-      case RunEvent.CompensationStarted it ->
-          named
-              .values()
-              .removeIf(other -> other.start().id() > it.of() && !isUnfinished(other.start()));
+      case RunEvent.CompensationStarted it -> {
+        named
+            .values()
+            .removeIf(other -> other.start().id() > it.of() && !isUnfinished(other.start()));
+        compensations.put(it.of(), it);
+      }
       case RunEvent.ErrorCaught it -> unfinished.remove(it.id());
       case RunEvent.RunRetried it ->
           it.plan().flatMap(RetryPlan::rewind).ifPresent(this::onRewound);
@@ -173,6 +193,9 @@ public final class RetryPlanner {
       return new PlannedRetry.Refused(
           "A retry needs the run's whole history. Restore its archive first.");
     }
+    if (continuesCompensations(state, task, parentAttempt)) {
+      return planCompensations(state);
+    }
     Optional<NamedTask> from = findNamedTask(state);
     Optional<Start> chosen =
         from.map(NamedTask::start).filter(it -> !continuesListening(state, it));
@@ -220,6 +243,25 @@ public final class RetryPlanner {
                     .flatMap(it -> writes.decisionsSince(it.id(), scopeOf(it)))
                     .toList())),
         cancelled);
+  }
+
+  /** A compensation starts again at its first task, and keeps the writes that it has made. */
+  private PlannedRetry planCompensations(RunState state) {
+    List<RunEvent.CompensationStarted> failed =
+        state.saga().unfinished().stream()
+            .map(it -> Objects.requireNonNull(compensations.get(it.id())))
+            .toList();
+    if (!failed.stream().allMatch(it -> writes.isKnownSince(it.id()))) {
+      return new PlannedRetry.Refused(
+          "The writes of the run's compensations exceed the %d MiB that a retry can keep. Undo the remaining tasks manually."
+              .formatted(WriteHistory.MAX_BYTES >> 20));
+    }
+    var calls = writes.withUnused(failed.stream().flatMap(writes::madeBy));
+    var decisions =
+        failed.stream().flatMap(it -> writes.decisionsSince(it.id(), WriteHistory.pathOf(it)));
+    var plan =
+        new RetryPlan(calls, Optional.empty(), Optional.empty(), Optional.of(decisions.toList()));
+    return new PlannedRetry.Ready(RunViews.endTime(state.phase()), plan, List.of());
   }
 
   /** Prefers the restart that gives up the least work, and among items the one that failed. */

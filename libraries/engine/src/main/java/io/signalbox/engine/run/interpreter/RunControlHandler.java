@@ -16,6 +16,7 @@ import io.signalbox.engine.run.interpreter.task.TaskCanceller;
 import io.signalbox.engine.run.state.RunPhase;
 import io.signalbox.engine.run.state.RunState;
 import io.signalbox.engine.run.state.RunViews;
+import io.signalbox.engine.run.state.SagaState;
 import io.signalbox.engine.run.state.TaskExecution;
 import io.signalbox.engine.run.state.TaskState;
 import io.signalbox.jq.ExpressionException;
@@ -103,7 +104,7 @@ record RunControlHandler(
         control.verb() == Verb.RETRY && ActionScopes.isJob(context.state().startInfo())
             ? Optional.of(
                 "A job cannot be retried, because it would forget its calls and repeat them. Check its history, and continue in a job with a new name.")
-            : compensationConflict(context.state(), control.verb());
+            : compensationConflict(context.state(), control);
     if (conflict.isPresent()) {
       return Optional.of(
           new Refusal.Conflict(conflict.get()).withCode(ErrorCode.RUN_STATE_CONFLICT));
@@ -178,6 +179,11 @@ record RunControlHandler(
   }
 
   private void retry(RunInput.Control control, PlannedRetry.Ready planned) {
+    if (context.state().phase() instanceof RunPhase.Faulted fault
+        && RetryPlanner.continuesCompensations(
+            context.state(), control.task(), control.parentAttempt())) {
+      compensations.continueFailed(fault.error());
+    }
     planned
         .restarted()
         .forEach(
@@ -188,17 +194,22 @@ record RunControlHandler(
   }
 
   /** Returns the reason that a compensating or compensated run refuses the command, if it does. */
-  private static Optional<String> compensationConflict(RunState state, Verb verb) {
+  private static Optional<String> compensationConflict(RunState state, RunInput.Control control) {
     if (state.saga().cause().isEmpty()) {
       return Optional.empty();
     }
-    return switch (verb) {
+    return switch (control.verb()) {
       case SUSPEND, RESUME, DELETE, ERASE -> Optional.empty();
       case CANCEL -> Optional.of("The run is already compensating and will end afterwards.");
       case RETRY ->
           Optional.of(
-              "The run has compensated its tasks. Start a new run, or fork this one from an earlier"
-                  + " point.");
+                  SagaState.isUnfinished(state)
+                      ? "The run has compensated its tasks, and a retry only continues the compensations that failed. Retry it without a task."
+                      : "The run has compensated its tasks. Start a new run, or fork this one from an earlier point.")
+              .filter(
+                  _ ->
+                      !RetryPlanner.continuesCompensations(
+                          state, control.task(), control.parentAttempt()));
     };
   }
 

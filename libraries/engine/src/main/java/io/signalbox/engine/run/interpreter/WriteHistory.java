@@ -77,6 +77,9 @@ public final class WriteHistory {
     boolean isKept;
     boolean isCompleted;
 
+    /** Whether a compensation made the call, so that only its continuation may use it. */
+    boolean undoes;
+
     /**
      * Whether a task that only went on with this call was compensated, which may have undone it.
      */
@@ -200,7 +203,7 @@ public final class WriteHistory {
       }
       case RunEvent.CompensationCompleted it
           when before.get(it.id()).work() instanceof TaskState.Undo undo ->
-          within(undo.entry().id()).stream()
+          Stream.concat(within(undo.entry().id()).stream(), within(it.id()).stream())
               .filter(entry -> !entry.mayBeUndone)
               .forEach(this::remove);
       default -> {} // No other event makes, settles or undoes a call.
@@ -305,9 +308,6 @@ public final class WriteHistory {
   private void add(long id, CallSummary call, boolean isKept) {
     TaskExecution execution = state.get(id);
     List<TaskExecution> lineage = state.lineage(execution).toList();
-    if (lineage.stream().anyMatch(it -> it.work() instanceof TaskState.Undo)) {
-      return;
-    }
     find(call.key()).ifPresent(this::remove);
     var entry =
         new Entry(
@@ -322,6 +322,7 @@ public final class WriteHistory {
                 .findFirst()
                 .orElse(RunState.ROOT));
     entry.isKept = isKept;
+    entry.undoes = lineage.stream().anyMatch(it -> it.work() instanceof TaskState.Undo);
     byKey.put(call.key(), entry);
     byExecution.put(id, entry);
     count(entry, call.arguments());
@@ -389,6 +390,20 @@ public final class WriteHistory {
         .map(it -> usable(it).within(scope));
   }
 
+  /** Returns the calls of a compensation, at the paths that they have when a retry continues it. */
+  Stream<CallSummary> madeBy(RunEvent.CompensationStarted compensation) {
+    String scope = pathOf(compensation);
+    return within(compensation.id()).stream()
+        .filter(it -> it.isKept)
+        .map(this::usable)
+        .map(it -> it.at(it.path().substring(it.path().indexOf(scope)), it.task()).within(scope));
+  }
+
+  /** Returns the path that a compensation has directly below the root. */
+  static String pathOf(RunEvent.CompensationStarted compensation) {
+    return "|" + compensation.task() + "|";
+  }
+
   /** Returns the votes on the calls of those tasks. */
   Stream<CallDecision> decisionsSince(long seq, String scope) {
     return decisions.stream()
@@ -398,7 +413,8 @@ public final class WriteHistory {
 
   private Stream<Entry> entries(long seq, String scope) {
     return byKey.values().stream()
-        .filter(it -> it.isKept && it.id() >= seq && it.call.path().startsWith(scope));
+        .filter(
+            it -> it.isKept && !it.undoes && it.id() >= seq && it.call.path().startsWith(scope));
   }
 
   /**

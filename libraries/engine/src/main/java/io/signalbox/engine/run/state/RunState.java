@@ -96,6 +96,8 @@ public record RunState(
 
   private RunState apply(RunEvent event, Instant at) {
     return switch (event) {
+      case RunEvent.RunStarted _ when saga.cause().isPresent() ->
+          SagaEventApplier.restart(this, at);
       case RunEvent.RunStarted started -> {
         RunState fresh = TaskEventApplier.begin(this, started, at);
         yield started.inherited().map(it -> ReplacedChildRuns.inherit(fresh, it)).orElse(fresh);
@@ -110,7 +112,7 @@ public record RunState(
       case RunEvent.RunRetried retried -> {
         RunState planned =
             retried.plan().map(it -> RepairState.onRetried(this, it, retried.by())).orElse(this);
-        RunState resumed = planned.withPhase(new RunPhase.Running());
+        RunState resumed = SagaEventApplier.onRepaired(planned).withPhase(new RunPhase.Running());
         yield retried.deadlines().map(it -> TaskDeadlines.replace(resumed, it, at)).orElse(resumed);
       }
       case RunEvent.RunFrozen frozen ->
@@ -200,7 +202,8 @@ public record RunState(
       case RunEvent.RunMigrated migrated -> {
         RunState renewed =
             migrated.renewals().map(it -> RepairState.onMigrated(this, it)).orElse(this);
-        yield renewed.with(startInfo().migrated(migrated.workflow(), migrated.digest()));
+        yield SagaEventApplier.onRepaired(renewed)
+            .with(startInfo().migrated(migrated.workflow(), migrated.digest()));
       }
       case RunEvent.RunForked forked -> RunForkEventApplier.fork(this, forked, at);
       case RunEvent.ChildPinned pinned -> ChildRunEventApplier.pinned(this, pinned);

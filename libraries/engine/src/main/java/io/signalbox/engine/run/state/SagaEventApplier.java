@@ -167,7 +167,29 @@ public final class SagaEventApplier {
     TaskExecution execution = state.live().get(event.id());
     RunState next =
         execution == null ? state : addCounts(state, execution.parent(), 0, 1).without(event.id());
-    return next.with(state.saga().withFailure(new FailedCompensation(event.task(), event.error())));
+    SagaState saga = state.saga().withFailure(new FailedCompensation(event.task(), event.error()));
+    // The unfinished tasks must stay those of the latest failures.
+    return next.with(
+        saga.withUnfinished(
+            execution != null && execution.work() instanceof TaskState.Undo undo
+                ? Stream.concat(saga.unfinished().stream(), Stream.of(undo.entry()))
+                : Stream.of()));
+  }
+
+  /** Gives an ended run its root back, below which a retry continues its compensations. */
+  static RunState restart(RunState state, Instant at) {
+    var work = new TaskState.Undoing(0, 0);
+    JsonNode input = state.startInfo().input();
+    return state.put(
+        TaskExecution.create(
+            RunState.ROOT, 0, "", input, at, Optional.empty(), Optional.empty(), work));
+  }
+
+  /** A workflow that goes on may rely on the writes that it could not undo. */
+  static RunState onRepaired(RunState state) {
+    SagaState saga = state.saga();
+    return state.with(
+        saga.cause().isPresent() ? saga.continued() : saga.withUnfinished(Stream.of()));
   }
 
   private static RunState addCounts(RunState state, long parent, int completed, int failed) {

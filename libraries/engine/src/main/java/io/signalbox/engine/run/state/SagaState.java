@@ -1,5 +1,6 @@
 package io.signalbox.engine.run.state;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.run.RunView.FailedCompensation;
 import io.signalbox.protocol.run.WorkflowError;
 import java.util.ArrayList;
@@ -16,15 +17,17 @@ import org.pcollections.PStack;
  * @param kept the compensable tasks, most recent first
  * @param cause present once the whole run is being compensated
  * @param interrupted the tasks that ended early and may have to be compensated, oldest first
+ * @param unfinished the tasks of the latest failures, whose compensations a retry can continue
  */
 public record SagaState(
     List<CompensableTask> kept,
     Optional<Cause> cause,
     int completed,
     List<FailedCompensation> failures,
-    List<InterruptedTask> interrupted) {
+    List<InterruptedTask> interrupted,
+    List<CompensableTask> unfinished) {
   public static final SagaState EMPTY =
-      new SagaState(List.of(), Optional.empty(), 0, List.of(), List.of());
+      new SagaState(List.of(), Optional.empty(), 0, List.of(), List.of(), List.of());
 
   public SagaState {
     // A persistent stack makes each addition take constant time.
@@ -32,6 +35,7 @@ public record SagaState(
     failures = List.copyOf(failures);
     // A snapshot of release 0.7 is read before it is ignored.
     interrupted = List.copyOf(Objects.requireNonNullElse(interrupted, List.of()));
+    unfinished = List.copyOf(Objects.requireNonNullElse(unfinished, List.of()));
   }
 
   /** The reason for compensating a run, which is an error or a cancellation. */
@@ -43,29 +47,55 @@ public record SagaState(
   }
 
   SagaState register(CompensableTask task) {
-    return new SagaState(stack().plus(task), cause, completed, failures, interrupted);
+    return new SagaState(stack().plus(task), cause, completed, failures, interrupted, unfinished);
   }
 
   SagaState unregister(CompensableTask entry) {
-    return new SagaState(stack().minus(entry), cause, completed, failures, interrupted);
+    return new SagaState(stack().minus(entry), cause, completed, failures, interrupted, unfinished);
   }
 
   SagaState withCause(Cause newCause) {
-    return new SagaState(kept, Optional.of(newCause), completed, failures, interrupted);
+    return new SagaState(kept, Optional.of(newCause), completed, failures, interrupted, unfinished);
   }
 
   SagaState withCompleted() {
-    return new SagaState(kept, cause, completed + 1, failures, interrupted);
+    return new SagaState(kept, cause, completed + 1, failures, interrupted, unfinished);
   }
 
   SagaState withFailure(FailedCompensation failure) {
     List<FailedCompensation> more = new ArrayList<>(failures);
     more.add(failure);
-    return new SagaState(kept, cause, completed, more, interrupted);
+    return new SagaState(kept, cause, completed, more, interrupted, unfinished);
+  }
+
+  SagaState withUnfinished(Stream<CompensableTask> tasks) {
+    return new SagaState(kept, cause, completed, failures, interrupted, tasks.toList());
+  }
+
+  /** Returns the failures of the compensations that a retry can continue. */
+  public List<FailedCompensation> unfinishedFailures() {
+    return failures.subList(failures.size() - unfinished.size(), failures.size());
+  }
+
+  /** Forgets those failures, because a retry has registered their tasks again. */
+  SagaState continued() {
+    var earlier = failures.subList(0, failures.size() - unfinished.size());
+    return new SagaState(kept, cause, completed, earlier, interrupted, List.of());
+  }
+
+  /**
+   * Returns whether a retry of the run would only continue its failed compensations. A run that has
+   * raised an error after a compensate task would otherwise only raise it again.
+   */
+  public static boolean isUnfinished(RunState state) {
+    return state.phase() instanceof RunPhase.Faulted fault
+        && !state.saga().unfinished.isEmpty()
+        && state.replay().isEmpty()
+        && (state.saga().cause.isPresent() || fault.error().errorCode() == ErrorCode.ERROR_RAISED);
   }
 
   SagaState withInterrupted(Stream<InterruptedTask> tasks) {
-    return new SagaState(kept, cause, completed, failures, tasks.toList());
+    return new SagaState(kept, cause, completed, failures, tasks.toList(), unfinished);
   }
 
   /** Returns whether a compensation depends on the outcome of the call with this key. */

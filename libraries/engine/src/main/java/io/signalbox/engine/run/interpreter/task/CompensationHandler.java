@@ -3,7 +3,10 @@ package io.signalbox.engine.run.interpreter.task;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.engine.run.interpreter.decision.DecisionContext;
+import io.signalbox.engine.run.state.CompensableTask;
+import io.signalbox.engine.run.state.RunStartInfo;
 import io.signalbox.engine.run.state.RunState;
+import io.signalbox.engine.run.state.SagaState;
 import io.signalbox.engine.run.state.TaskExecution;
 import io.signalbox.engine.run.state.TaskState;
 import io.signalbox.protocol.Json;
@@ -94,6 +97,54 @@ public record CompensationHandler(DecisionContext context, TaskCanceller cancell
     begin(
         new RunEvent.RunCompensating(Optional.empty(), Optional.of(by), reason),
         "the run was cancelled");
+  }
+
+  /** Registers the tasks whose compensations have failed again, so that only those are run. */
+  public void continueFailed(WorkflowError fault) {
+    SagaState saga = context.state().saga();
+    saga.cause()
+        .ifPresentOrElse(
+            it -> {
+              recordRestart();
+              context.record(new RunEvent.RunCompensating(it.error(), it.by(), it.reason()));
+            },
+            () -> fault(fault));
+    for (CompensableTask it : saga.unfinished().reversed()) {
+      reopen(RunState.ROOT, it.id(), it.task(), it.input());
+      context.record(
+          new RunEvent.TaskCompleted(
+              it.id(),
+              it.task(),
+              Optional.of(it.output()),
+              Optional.empty(),
+              Optional.empty(),
+              Optional.of(it.variables())));
+    }
+  }
+
+  /** A compensated run has lost its root, which release 0.7 creates only for a start. */
+  private void recordRestart() {
+    RunStartInfo run = context.state().startInfo();
+    if (run.forkedFrom().isPresent()) {
+      // The audit log takes its actor from a row that begins with a start, and a fork has another.
+      context.record(new RunEvent.RunLabelled("", Map.of(), List.of()));
+    }
+    context.record(
+        new RunEvent.RunStarted(
+            run.workflow(),
+            run.digest(),
+            run.input(),
+            Optional.empty(),
+            run.labels(),
+            run.startedBy(),
+            false,
+            Optional.empty(),
+            run.parent(),
+            run.secretTag(),
+            run.caller(),
+            run.trace(),
+            Optional.empty(),
+            run.safeguards().isPresent()));
   }
 
   /** Cancels everything except compensations that are already in progress. */
