@@ -10,7 +10,7 @@ do:
           compensate:
             - release-train:
                 call: tool
-                with: {tool: echo, arguments: {release: train}}
+                with: {tool: echo, arguments: {release: '${ $compensated.sentArguments.hold }'}}
   - hotel:
       call: tool
       with: {tool: echo, arguments: {hold: hotel}}
@@ -19,7 +19,7 @@ do:
           compensate:
             - release-hotel:
                 call: tool
-                with: {tool: echo, arguments: {release: hotel}}
+                with: {tool: echo, arguments: {release: '${ $compensated.sentArguments.hold }'}}
   - check:
       call: agent
       with:

@@ -4,16 +4,19 @@ import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Streams;
+import io.signalbox.engine.definition.CompensatedArguments;
 import io.signalbox.engine.definition.RejectionRule;
 import io.signalbox.engine.definition.RetriedWrites;
 import io.signalbox.engine.policy.tenant.TenantRules;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.access.SimilarNames;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.support.json.Slip;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,9 +41,26 @@ public final class DefinitionLinter {
             .sorted(Comparator.comparing(WorkflowStep::pointer))
             .flatMap(it -> checkApproval(it, rules).stream());
     var slips = findSlips(definition, rules).stream().map(Slip::toError);
+    var compensations =
+        CompensatedArguments.findWarnings(definition, it -> asksApprover(it, rules)).stream();
     return Streams.concat(
-            RejectionRule.findWarnings(definition).stream(), retried, slips, approvals)
+            RejectionRule.findWarnings(definition).stream(),
+            retried,
+            slips,
+            approvals,
+            compensations)
         .toList();
+  }
+
+  private static boolean asksApprover(String tool, TenantRules rules) {
+    return rules.tool(tool).filter(it -> !it.approvers().isEmpty()).isPresent()
+        || rules
+            .accessRules()
+            .policies()
+            .rules(true)
+            .filter(it -> it.effect() == Policy.Effect.ASK)
+            .flatMap(it -> it.tools().stream())
+            .anyMatch(it -> GlobPattern.matches(it, tool));
   }
 
   /**

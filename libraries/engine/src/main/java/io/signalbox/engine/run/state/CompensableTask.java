@@ -2,6 +2,7 @@ package io.signalbox.engine.run.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A completed task that can be compensated.
@@ -10,9 +11,16 @@ import java.util.List;
  * @param task its JSON pointer
  * @param variables the variables of its enclosing loops and handlers
  * @param within its enclosing executions, nearest first
+ * @param sent the arguments of its tool call, after any edit
  */
 public record CompensableTask(
-    long id, String task, JsonNode input, JsonNode output, JsonNode variables, List<Long> within) {
+    long id,
+    String task,
+    JsonNode input,
+    JsonNode output,
+    JsonNode variables,
+    List<Long> within,
+    Optional<JsonNode> sent) {
   public CompensableTask {
     within = List.copyOf(within);
   }

@@ -11,8 +11,9 @@ import java.util.Optional;
  * the call fails, a retry takes the call over, or the task is completed for its compensation.
  *
  * @param within its enclosing executions, nearest first
+ * @param sent the arguments of its tool call, after any edit
  */
-public record InterruptedTask(InterruptedWork work, List<Long> within) {
+public record InterruptedTask(InterruptedWork work, List<Long> within, Optional<JsonNode> sent) {
   public InterruptedTask {
     within = List.copyOf(within);
   }
@@ -40,6 +41,6 @@ public record InterruptedTask(InterruptedWork work, List<Long> within) {
   }
 
   private InterruptedTask with(InterruptedWork changed) {
-    return new InterruptedTask(changed, within);
+    return new InterruptedTask(changed, within, sent);
   }
 }

@@ -90,7 +90,7 @@ public record RunState(
     next = CallEventApplier.advance(TaskEventApplier.noteAnswer(next, event), event);
     next = PlanningCalls.forgetFacts(this, event, next);
     next = RunSafeguards.apply(this, event, next);
-    next = SagaEventApplier.followInterrupted(this, event, next);
+    next = SagaEventApplier.followInterrupted(this, event, SentArguments.apply(this, event, next));
     return CallApprovals.apply(this, event, next).advanceSeq(event.sequenceCount());
   }
 

@@ -57,14 +57,16 @@ public final class SagaEventApplier {
       return after;
     }
     TaskExecution execution = before.get(work.get().tasks().getFirst().id());
-    var task = new InterruptedTask(work.get(), enclosing(before, execution));
+    var task =
+        new InterruptedTask(
+            work.get(), enclosing(before, execution), SentArguments.of(before, execution));
     SagaState saga = after.saga();
     return after.with(
         saga.withInterrupted(Stream.concat(saga.interrupted().stream(), Stream.of(task))));
   }
 
   /** A task whose repeated write was rejected goes on with the earlier call. */
-  private static String usedKey(RunState before, RunEvent.CallSettled event) {
+  static String usedKey(RunState before, RunEvent.CallSettled event) {
     return before.get(event.id()).work() instanceof TaskState.Approving(ApprovalView denied)
             && HoldReason.of(denied) == HoldReason.Review.REPAIR
         ? CallWait.Repair.read(denied.details()).earlier()
@@ -92,7 +94,13 @@ public final class SagaEventApplier {
     List<Long> within = enclosing(state, execution);
     var task =
         new CompensableTask(
-            execution.id(), execution.task(), execution.input(), output, variables, within);
+            execution.id(),
+            execution.task(),
+            execution.input(),
+            output,
+            variables,
+            within,
+            execution.sent());
     return state.with(state.saga().register(task));
   }
 

@@ -82,7 +82,8 @@ public final class TaskEventApplier {
             Optional.empty(),
             Optional.empty(),
             CallState.REQUESTED,
-            0);
+            0,
+            Optional.empty());
     return moveCursor(state.add(started), event.parent(), event.task());
   }
 

@@ -28,6 +28,8 @@ import org.pcollections.TreePSet;
  * @param repair on the root, what retries and migrations have left for later tasks
  * @param callState the state of its call, if it makes one
  * @param lastAnswered on a try, the newest execution within it that has received data, or 0
+ * @param sent the arguments of its tool call, once that is over; read them through {@link
+ *     SentArguments}
  */
 public record TaskExecution(
     long id,
@@ -45,7 +47,8 @@ public record TaskExecution(
     Optional<CallApprovals> approvals,
     Optional<RepairState> repair,
     CallState callState,
-    long lastAnswered) {
+    long lastAnswered,
+    Optional<JsonNode> sent) {
   public TaskExecution {
     children = persistent(children);
     extensions = extensions.map(List::copyOf);
@@ -77,7 +80,8 @@ public record TaskExecution(
         Optional.empty(),
         Optional.empty(),
         CallState.REQUESTED,
-        0);
+        0,
+        Optional.empty());
   }
 
   private static TreePSet<Long> persistent(SortedSet<Long> children) {
@@ -137,6 +141,10 @@ public record TaskExecution(
 
   TaskExecution withAnswered(long answered) {
     return copy(it -> it.lastAnswered = Math.max(lastAnswered, answered));
+  }
+
+  TaskExecution withSent(Optional<JsonNode> arguments) {
+    return copy(it -> it.sent = arguments);
   }
 
   TaskExecution withHistory(Optional<AttemptHistory> next) {
@@ -210,7 +218,8 @@ public record TaskExecution(
         it.approvals,
         it.repair,
         it.callState,
-        it.lastAnswered);
+        it.lastAnswered,
+        it.sent);
   }
 
   /** The changeable parts of a copy. */
@@ -228,5 +237,6 @@ public record TaskExecution(
     Optional<RepairState> repair = repair();
     CallState callState = callState();
     long lastAnswered = lastAnswered();
+    Optional<JsonNode> sent = sent();
   }
 }

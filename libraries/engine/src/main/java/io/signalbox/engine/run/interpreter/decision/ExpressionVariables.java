@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ForwardingMap;
 import com.google.common.collect.ImmutableMap;
+import io.signalbox.engine.definition.CompensatedArguments;
 import io.signalbox.engine.run.state.CompensableTask;
 import io.signalbox.engine.run.state.RunState;
 import io.signalbox.engine.run.state.RunViews;
@@ -235,11 +236,16 @@ public record ExpressionVariables(RunId run, WorkflowDefinition definition, RunS
   }
 
   /** Binds the variables of a compensation. */
-  private static void bindCompensation(CompensableTask entry, Map<String, JsonNode> variables) {
+  private void bindCompensation(CompensableTask entry, Map<String, JsonNode> variables) {
     entry.variables().forEachEntry(variables::putIfAbsent);
     ObjectNode compensated = Json.object().put("task", entry.task());
     compensated.set("input", entry.input());
     compensated.set("output", entry.output());
+    // A definition that passes on the whole object must not send a field that it does not know.
+    entry
+        .sent()
+        .filter(_ -> CompensatedArguments.areRead(definition.requireStep(entry.task())))
+        .ifPresent(it -> compensated.set(CompensatedArguments.FIELD, it));
     variables.putIfAbsent("compensated", compensated);
   }
 }
