@@ -337,7 +337,7 @@ public sealed interface RunEvent {
    *
    * @param compensable present if its work was done and only its output failed, so that its
    *     compensation is registered from now on; format level 9
-   * @param interrupted present if it leaves a write open that has a compensation
+   * @param interrupted as in {@link TaskCancelled}
    */
   record TaskFaulted(
       long id,

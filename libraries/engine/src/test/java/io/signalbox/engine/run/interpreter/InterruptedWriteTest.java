@@ -121,6 +121,22 @@ class InterruptedWriteTest {
   }
 
   @Test
+  void aTimeoutThatOvertakesTheCompletionUndoesTheWrite() {
+    RunSimulator play = start("- " + TIMED);
+    play.yields = true;
+    play.turnsPerInput = 1;
+    charge(play).yields = false;
+    assertThat(undoAll(play.pass(Duration.ofSeconds(2)))).containsExactly("C1");
+  }
+
+  @Test
+  void aRunThatWaitsForItsWriteIsNotStoppedForItsMemory() {
+    RunSimulator play = control(start(CHARGE), Verb.CANCEL);
+    play.give(new RunInput.MemoryExceeded(2, RunInput.MemoryExceeded.Bound.NODE, 1));
+    assertThat(undoAll(charge(play))).containsExactly("C1");
+  }
+
+  @Test
   void aFailingBranchUndoesTheWriteOfAnother() {
     RunSimulator play =
         start(

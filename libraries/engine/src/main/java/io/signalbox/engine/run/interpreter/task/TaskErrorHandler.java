@@ -54,7 +54,9 @@ public record TaskErrorHandler(
       Optional<RunEvent.TaskFaulted.DoneWork> done) {
     canceller.cancelBelow(failed.id(), "the enclosing task failed");
     if (failed.id() != RunState.ROOT) {
-      var open = new InterruptedWorkFinder(context, canceller).findOpen(failed);
+      // A timeout can also overtake the completion of a task that has its result.
+      var finder = new InterruptedWorkFinder(context, canceller);
+      var open = error.type().endsWith("/timeout") ? finder.find(failed) : finder.findOpen(failed);
       canceller.recordUnknownOutcome(failed, "the task failed");
       context.record(new RunEvent.TaskFaulted(failed.id(), failed.task(), error, done, open));
     }
@@ -109,7 +111,9 @@ public record TaskErrorHandler(
 
   /** Faults a run that exceeds a memory limit. No try can catch this error. */
   public void onMemoryExceeded(RunInput.MemoryExceeded it) {
-    if (context.state().phase() instanceof RunPhase.Running) {
+    // A run that has begun to compensate since it was measured must finish.
+    if (context.state().phase() instanceof RunPhase.Running
+        && context.state().saga().cause().isEmpty()) {
       boolean abandonsWrite =
           context.state().live().keySet().stream()
               .flatMap(id -> CallEventApplier.currentCall(context.state(), id).stream())
