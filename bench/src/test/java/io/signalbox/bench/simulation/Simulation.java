@@ -41,7 +41,7 @@ record Simulation(History history, Set<SimulatedFault> faults, boolean hasSafeDe
   private static final int TAINT_ONE_IN = 4;
 
   /** Histories without a theme get as many seeds as this many themes. */
-  private static final int PLAIN_SHARES = 3;
+  private static final int PLAIN_SHARES = 2;
 
   /**
    * What a simulation found.

@@ -37,7 +37,8 @@ interface Theme {
               Streams.concat(
                   Stream.generate(DecisionTheme::new).limit(13),
                   Stream.generate(RepairTheme::new).limit(3),
-                  Stream.of(new FactTheme(), new PermissionBoundaryTheme())))
+                  Stream.of(new FactTheme(), new PermissionBoundaryTheme()),
+                  Stream.of(new CompensationTheme())))
           .toList();
 
   /** Returns the history to play, which may keep, change or replace the plain one of its seed. */
