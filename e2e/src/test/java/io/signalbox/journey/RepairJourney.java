@@ -182,6 +182,50 @@ class RepairJourney {
     }
   }
 
+  @Test
+  void aRepairContinuesOnlyTheFailedCompensation() throws Exception {
+    try (RecordingService shop = RecordingService.open().on("/", _ -> Said.json(200, "{}"))) {
+      shop.on("/payBack", _ -> Said.json(429, "{}"));
+      putTool(client, shop, "debit", "write", "ask");
+      putTool(client, shop, "payBack", "write", "ask");
+      String saga =
+          "do: [{all: {do: [%s], metadata: {signalbox: {compensate: [%s]}}}}, {stop: {raise: {error: {type: 'https://e.example/full', status: 409}}}}]";
+      client.deploy("saga", saga.formatted(step("debit"), step("payBack")));
+      client.ended(client.start("saga", "id: saga-1\ninput: {n: 1}"));
+      assertThat(client.get("/v1/runs/saga-1/diagnosis").json().path("causes").toString())
+          .contains("/do/0/all/metadata/signalbox/compensate");
+      JsonNode problem =
+          Eventually.get(
+                  "one failed compensation opens a problem",
+                  Duration.ofMinutes(2),
+                  () ->
+                      client
+                          .get("/v1/problems?workflow=journey/saga")
+                          .json()
+                          .path("items")
+                          .valueStream()
+                          .filter(it -> it.path("code").asText().equals("compensation_failed"))
+                          .toList(),
+                  it -> !it.isEmpty())
+              .getFirst();
+      assertThat(problem.path("unfinishedRuns").asInt()).isEqualTo(1);
+
+      shop.on("/payBack", _ -> Said.json(200, "{}"));
+      String path = "/v1/problems/" + problem.path("id").asText();
+      client.post(path + "/repair", "{}").expect(202);
+      Eventually.get(
+          "the run is repaired",
+          () -> client.get(path + "/repair").json(),
+          it -> it.at("/counts/repaired").asInt() == 1);
+      Eventually.get(
+          "no run is unfinished",
+          () -> client.get(path).json(),
+          it -> it.path("unfinishedRuns").asInt() == 0);
+      assertThat(shop.received("/debit")).hasSize(1);
+      assertThat(shop.received("/payBack")).hasSize(2);
+    }
+  }
+
   private JsonNode preview(String problem) throws Exception {
     return client.post("/v1/problems/" + problem + "/repair", "{dryRun: true}").expect(200).json();
   }

@@ -17,6 +17,7 @@ import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.view.AffectedRun;
 import java.time.Duration;
@@ -50,7 +51,8 @@ public final class RunDiagnoser {
       var error = history.faulted.get();
       List<Finding> findings = RootCauseAnalyzer.analyze(history, definition, error);
       List<Finding> questions = history.status.ended() ? waiting : List.of();
-      List<Cause> causes = causes(findings, questions);
+      List<Cause> causes =
+          causes(findings, Stream.concat(questions.stream(), findUnfinished(history)).toList());
       List<Link> chain = chain(causes);
       String description = "the run failed: " + DiagnosisMessages.describe(error.event());
       chain.add(new Link(error.seq(), "", description));
@@ -78,6 +80,22 @@ public final class RunDiagnoser {
     String remedy = (needsNoAction && !failures.isEmpty() ? failures : waiting).getFirst().remedy();
     return diagnosis(
         waits.isEmpty() ? State.DEGRADED : isStuck ? State.STUCK : State.WAITING, causes, remedy);
+  }
+
+  private static Stream<Finding> findUnfinished(DiagnosisHistory history) {
+    return history.unfinishedCompensations().stream()
+        .flatMap(
+            it ->
+                history
+                    .findLast(task -> task.task.equals(it.task()) && task.error.isPresent())
+                    .stream())
+        .distinct()
+        .map(
+            task -> {
+              Recorded<WorkflowError> error = task.error.orElseThrow();
+              String why = "a compensation failed: " + DiagnosisMessages.describe(error.event());
+              return new Finding(new Cause(task.task, error.seq(), Kind.OTHER, why));
+            });
   }
 
   /** Joins two lists of findings, and lists each event once. */

@@ -31,9 +31,13 @@ public final class UnfinishedRunTable {
         else top.ended_at is null and own.has_doubt end
       """;
 
-  /** The other problems slow a run down or make it wait, but do not fail it. */
+  /**
+   * The other problems slow a run down or make it wait, but do not fail it. A run stays faulted
+   * after a retry has finished its compensations, but has then ended later.
+   */
   private static final String FAILS_RUNS =
-      "p.kind in ('failure', 'denial', 'limit', 'stuck') and p.code not in ('taint_hold', 'no_approver', 'blocked_schedule')";
+      "p.kind in ('failure', 'denial', 'limit', 'stuck') and p.code not in ('taint_hold', 'no_approver', 'blocked_schedule')"
+          + " and (p.code <> 'compensation_failed' or own.ended_at < o.at + interval '1 ms')";
 
   /**
    * Takes runs off the list. Those that are not given up can still be repaired until the problem
