@@ -413,8 +413,8 @@ public final class WriteHistory {
 
   private Stream<Entry> entries(long seq, String scope) {
     return byKey.values().stream()
-        .filter(
-            it -> it.isKept && !it.undoes && it.id() >= seq && it.call.path().startsWith(scope));
+        .filter(it -> !it.undoes)
+        .filter(it -> it.isKept && it.id() >= seq && it.call.path().startsWith(scope));
   }
 
   /**

@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,18 @@ public record ExpressionVariables(RunId run, WorkflowDefinition definition, RunS
           .ifPresent(call -> SecretBindings.bindAuthorization(variables, call, state));
     }
     return variables;
+  }
+
+  /** Returns the variables that the task's compensation will need; empty if it declares none. */
+  public Optional<JsonNode> forCompensation(WorkflowStep step, TaskExecution execution) {
+    if (step.beyond().compensation().isEmpty()) {
+      return Optional.empty();
+    }
+    Map<String, JsonNode> variables = new HashMap<>();
+    bind(execution, variables);
+    ObjectNode bound = Json.object();
+    variables.forEach(bound::set);
+    return Optional.of(bound);
   }
 
   /** Binds the variables of the enclosing loops, maps, handlers and compensations. */

@@ -1,7 +1,6 @@
 package io.signalbox.engine.run.interpreter.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.engine.run.interpreter.decision.DecisionContext;
 import io.signalbox.engine.run.state.CompensableTask;
 import io.signalbox.engine.run.state.RunStartInfo;
@@ -9,7 +8,6 @@ import io.signalbox.engine.run.state.RunState;
 import io.signalbox.engine.run.state.SagaState;
 import io.signalbox.engine.run.state.TaskExecution;
 import io.signalbox.engine.run.state.TaskState;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.action.ActionCorrection;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
@@ -17,7 +15,6 @@ import io.signalbox.protocol.run.InterruptedWork;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,26 +36,15 @@ public record CompensationHandler(DecisionContext context, TaskCanceller cancell
     }
   }
 
-  /** Returns the variables that the task's compensation will need; empty if it declares none. */
-  static Optional<JsonNode> compensable(
-      DecisionContext context, WorkflowStep step, TaskExecution execution) {
-    if (step.beyond().compensation().isEmpty()) {
-      return Optional.empty();
-    }
-    Map<String, JsonNode> variables = new HashMap<>();
-    context.variables().bind(execution, variables);
-    ObjectNode bound = Json.object();
-    variables.forEach(bound::set);
-    return Optional.of(bound);
-  }
-
   /**
    * Returns the work of a task whose output has failed, if it must be undone with the other tasks.
    * A run that has nothing else to undo keeps the work, so that a retry can use it.
    */
   Optional<RunEvent.TaskFaulted.DoneWork> doneWork(
       WorkflowStep step, TaskExecution execution, JsonNode output) {
-    return compensable(context, step, execution)
+    return context
+        .variables()
+        .forCompensation(step, execution)
         .filter(
             _ ->
                 isRequired()
@@ -69,7 +55,7 @@ public record CompensationHandler(DecisionContext context, TaskCanceller cancell
 
   /** Returns whether the run must compensate before it ends, or has a compensation in progress. */
   public boolean isRequired() {
-    return isRequired(new InterruptedWorkFinder(context, canceller)::findOpen);
+    return isRequired(canceller.finder()::findOpen);
   }
 
   private boolean isRequired(Function<TaskExecution, Optional<InterruptedWork>> findWork) {
@@ -84,7 +70,7 @@ public record CompensationHandler(DecisionContext context, TaskCanceller cancell
 
   /** A cancelled run has no retry that could use the result of a task which has not completed. */
   public boolean isRequiredToCancel() {
-    return isRequired(new InterruptedWorkFinder(context, canceller)::find);
+    return isRequired(canceller.finder()::find);
   }
 
   void fault(WorkflowError error) {

@@ -2,8 +2,12 @@ package io.signalbox.engine.run.interpreter.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.engine.run.interpreter.decision.DecisionContext;
+import io.signalbox.engine.run.state.CallEventApplier;
+import io.signalbox.engine.run.state.CallSideEffects;
 import io.signalbox.engine.run.state.TaskExecution;
 import io.signalbox.engine.run.state.TaskState;
+import io.signalbox.engine.run.state.TaskState.Stage;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.definition.FlowDirective;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
@@ -15,20 +19,39 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds the work that would escape its compensation if a task execution ended now. */
-record InterruptedWorkFinder(DecisionContext context, TaskCanceller canceller) {
+record InterruptedWorkFinder(DecisionContext context, boolean ownsCalls) {
   /** Returns the write whose outcome the run has yet to learn. */
   Optional<InterruptedWork> findOpen(TaskExecution execution) {
-    return canceller
-        .findOpenWrite(execution)
-        .flatMap(it -> describe(execution, it.key(), Optional.empty()));
+    return findOpenWrite(execution).flatMap(it -> describe(execution, it.key(), Optional.empty()));
   }
 
   /** Returns that write, or else the call that has succeeded although its task is not complete. */
   Optional<InterruptedWork> find(TaskExecution execution) {
     return findResult(execution.work())
-        .filter(_ -> canceller.ownsCalls())
+        .filter(_ -> ownsCalls)
         .flatMap(it -> describe(execution, context.keyOf(execution), Optional.of(it)))
         .or(() -> findOpen(execution));
+  }
+
+  /** Returns the write whose outcome the run goes on to learn if the task ends now. */
+  Optional<TaskState.Calling> findOpenWrite(TaskExecution execution) {
+    return findCall(execution)
+        .filter(
+            call ->
+                ownsCalls
+                    && (isInFlight(execution, call) || call.doubts() > 0)
+                    && CallSideEffects.writes(call)
+                    && call.tool().filter(ClientTool::runsInClient).isEmpty()
+                    && !context.isReplay());
+  }
+
+  Optional<TaskState.Calling> findCall(TaskExecution execution) {
+    return CallEventApplier.currentCall(context.state(), execution.id())
+        .filter(it -> !it.kind().durable() && it.stage() != Stage.TOLD);
+  }
+
+  static boolean isInFlight(TaskExecution execution, TaskState.Calling call) {
+    return execution.work() instanceof TaskState.Calling && call.stage() != Stage.ASKING;
   }
 
   private static Optional<JsonNode> findResult(TaskState work) {
@@ -54,7 +77,7 @@ record InterruptedWorkFinder(DecisionContext context, TaskCanceller canceller) {
       if (step == null || (!tasks.isEmpty() && !endsWith(step, tasks.getLast().task()))) {
         break;
       }
-      var variables = CompensationHandler.compensable(context, step, at);
+      var variables = context.variables().forCompensation(step, at);
       tasks.add(new InterruptedWork.Task(at.id(), at.task(), at.input(), variables));
     }
     return Optional.of(new InterruptedWork(key, tasks, result))

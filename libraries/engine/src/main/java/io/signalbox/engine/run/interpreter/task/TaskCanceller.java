@@ -2,13 +2,9 @@ package io.signalbox.engine.run.interpreter.task;
 
 import io.signalbox.engine.run.interpreter.decision.DecisionContext;
 import io.signalbox.engine.run.interpreter.decision.WorkflowErrors;
-import io.signalbox.engine.run.state.CallEventApplier;
-import io.signalbox.engine.run.state.CallSideEffects;
 import io.signalbox.engine.run.state.TaskExecution;
 import io.signalbox.engine.run.state.TaskState;
-import io.signalbox.engine.run.state.TaskState.Stage;
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.run.RunEvent;
 import java.util.Optional;
 
@@ -19,7 +15,7 @@ import java.util.Optional;
  */
 public record TaskCanceller(DecisionContext context, boolean ownsCalls) {
   public void cancel(TaskExecution execution, String reason) {
-    var interrupted = new InterruptedWorkFinder(context, this).find(execution);
+    var interrupted = finder().find(execution);
     recordUnknownOutcome(execution, reason);
     context.record(
         new RunEvent.TaskCancelled(execution.id(), execution.task(), reason, interrupted));
@@ -27,13 +23,13 @@ public record TaskCanceller(DecisionContext context, boolean ownsCalls) {
 
   /** Records that an abandoned call may have taken effect. The run keeps it if it is a write. */
   void recordUnknownOutcome(TaskExecution execution, String reason) {
-    Optional<TaskState.Calling> found = findCall(execution);
+    Optional<TaskState.Calling> found = finder().findCall(execution);
     if (found.isEmpty()) {
       return;
     }
     TaskState.Calling call = found.get();
-    boolean isInFlight = isInFlight(execution, call);
-    boolean isKept = findOpenWrite(execution).isPresent();
+    boolean isInFlight = InterruptedWorkFinder.isInFlight(execution, call);
+    boolean isKept = finder().findOpenWrite(execution).isPresent();
     if (isInFlight || isKept) {
       String when = isInFlight ? " while the call was in flight" : " before the outcome was known";
       context.record(
@@ -47,25 +43,8 @@ public record TaskCanceller(DecisionContext context, boolean ownsCalls) {
     }
   }
 
-  /** Returns the write whose outcome the run goes on to learn if the task ends now. */
-  Optional<TaskState.Calling> findOpenWrite(TaskExecution execution) {
-    return findCall(execution)
-        .filter(
-            call ->
-                ownsCalls
-                    && (isInFlight(execution, call) || call.doubts() > 0)
-                    && CallSideEffects.writes(call)
-                    && call.tool().filter(ClientTool::runsInClient).isEmpty()
-                    && !context.isReplay());
-  }
-
-  private Optional<TaskState.Calling> findCall(TaskExecution execution) {
-    return CallEventApplier.currentCall(context.state(), execution.id())
-        .filter(it -> !it.kind().durable() && it.stage() != Stage.TOLD);
-  }
-
-  private static boolean isInFlight(TaskExecution execution, TaskState.Calling call) {
-    return execution.work() instanceof TaskState.Calling && call.stage() != Stage.ASKING;
+  InterruptedWorkFinder finder() {
+    return new InterruptedWorkFinder(context, ownsCalls);
   }
 
   public void cancelBelow(long id, String reason) {

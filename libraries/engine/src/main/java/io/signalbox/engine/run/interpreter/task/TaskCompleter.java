@@ -84,7 +84,7 @@ public record TaskCompleter(
           execution.task(), "export", exported.orElse(context.state().context()));
       Optional<JsonNode> stored = alreadyStored ? shaped : Optional.of(output);
       RunLabelEvaluator.evaluate(context, step, output, variables).ifPresent(context::record);
-      Optional<JsonNode> compensable = CompensationHandler.compensable(context, step, execution);
+      Optional<JsonNode> compensable = context.variables().forCompensation(step, execution);
       context.record(
           new RunEvent.TaskCompleted(
               execution.id(), execution.task(), stored, exported, then, compensable));

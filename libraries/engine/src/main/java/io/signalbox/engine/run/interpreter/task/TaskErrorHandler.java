@@ -55,7 +55,7 @@ public record TaskErrorHandler(
     canceller.cancelBelow(failed.id(), "the enclosing task failed");
     if (failed.id() != RunState.ROOT) {
       // A timeout can also overtake the completion of a task that has its result.
-      var finder = new InterruptedWorkFinder(context, canceller);
+      var finder = canceller.finder();
       var open = error.type().endsWith("/timeout") ? finder.find(failed) : finder.findOpen(failed);
       canceller.recordUnknownOutcome(failed, "the task failed");
       context.record(new RunEvent.TaskFaulted(failed.id(), failed.task(), error, done, open));
