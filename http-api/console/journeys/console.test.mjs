@@ -4,6 +4,7 @@ import { after, before, describe, test } from 'node:test'
 import { editorJourneys } from './editor.mjs'
 import { evaluationJourneys } from './evaluations.mjs'
 import { formJourneys } from './forms.mjs'
+import { apologyJourneys } from './apology.mjs'
 import { approvalJourneys } from './approvals.mjs'
 import { keyboard, mouse } from './input.mjs'
 import { linkJourneys } from './links.mjs'
@@ -55,7 +56,7 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
   for (const [title, journey] of Object.entries(pageJourneys)) go(title, journey)
   // The default tier runs these with the mouse, and the long tier repeats them with the keyboard alone.
   const input = long ? keyboard : mouse
-  for (const [title, journey] of Object.entries({ ...approvalJourneys, ...linkJourneys, ...runJourneys, ...editorJourneys, ...replayJourneys })) go(`${title}, ${input.name}`, journey, input)
+  for (const [title, journey] of Object.entries({ ...approvalJourneys, ...linkJourneys, ...runJourneys, ...editorJourneys, ...apologyJourneys, ...replayJourneys })) go(`${title}, ${input.name}`, journey, input)
 
   // Each of these runs in one tier.
   const groups = long

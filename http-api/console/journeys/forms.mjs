@@ -69,8 +69,8 @@ export const formJourneys = {
     await user.pick(page, 'Set values')
     await user.write(page, /^Note$/, '')
     await user.press(page, 'button', 'Insert a value into Note')
-    await user.press(page, 'menuitem', /workflow input/)
-    assert.equal(await page.getByLabel(/^Note$/).inputValue(), '‹order›')
+    await user.press(page, 'menuitem', 'Input: order')
+    assert.equal(await page.getByLabel(/^Note$/).inputValue(), '‹Input: order›')
     await user.press(page, 'tab', 'Trigger')
     for (const trigger of ['When a webhook is called', 'Only on request']) {
       const checked = page.waitForResponse((response) => response.url().endsWith('/check') && response.request().postData().includes('hook') === trigger.includes('hook'))

@@ -4,7 +4,7 @@ import { ExactNumber, parseNumber } from '../api/exactJson'
 import { Add, Close, Formula } from '../ui/icons'
 import { COMPARISONS, expression, rows, formatPath, type Comparison, type Condition as Rows } from '../workflow/condition'
 import type { Plain } from '../workflow/scalar'
-import type { Suggestion } from '../workflow/suggestions'
+import { labelOf, type Suggestion } from '../workflow/suggestions'
 import { Field } from './Field'
 import css from './Form.module.css'
 import type { RunSample } from './useSample'
@@ -26,11 +26,12 @@ export function Condition({ label, when, seen, save }: Props) {
   }
   const paths = (seen?.known ?? []).filter(({ path, value }) => rows(`${path} == true`) && !Array.isArray(value))
   const change = (i: number, part: Partial<Rows['rows'][number]>) => write({ ...found, rows: found.rows.map((row, k) => (k === i ? { ...row, ...part } : row)) })
-  const sample = (path: string) => paths.find((one) => one.path === path)?.value
-  const choices = (path: string) => paths.find((one) => one.path === path)?.choices
+  const find = (path: string) => paths.find((one) => one.path === path || one.alias === path)
+  const sample = (path: string) => find(path)?.value
+  const choices = (path: string) => find(path)?.choices
   const typed = (value: unknown) => (['string', 'number', 'boolean'].includes(typeof value) || value instanceof ExactNumber ? (value as Plain) : true)
   const more = () => {
-    const path = paths.find((one) => !found.rows.some(({ left }) => left === one.path))?.path
+    const path = paths.find((one) => !one.isReplaced && !found.rows.some(({ left }) => left === one.path))?.path
     if (!path) return setAsFormula(true)
     write({ ...found, rows: [...found.rows, { left: path, is: '==', right: typed(sample(path)) }] })
   }
@@ -39,7 +40,7 @@ export function Condition({ label, when, seen, save }: Props) {
       <legend>{label}</legend>
       {found.rows.map(({ left, is, right }, i) => (
         <div key={i} className={css.row}>
-          <Left left={left} label={i === 0 ? 'Field' : found.join} paths={paths} save={(path) => change(i, { left: path, right: sample(path) === undefined ? right : typed(sample(path)) })} />
+          <Left left={find(left)?.path ?? left} label={i === 0 ? 'Field' : found.join} paths={paths} save={(path) => change(i, { left: path, right: sample(path) === undefined ? right : typed(sample(path)) })} />
           <select aria-label={`Comparison for ${formatPath(left)}`} value={is} onChange={(event) => change(i, { is: event.target.value as Comparison })}>
             {Object.entries(COMPARISONS).map(([sign, words]) => <option key={sign} value={sign}>{words}</option>)}
           </select>
@@ -71,7 +72,7 @@ function Left({ left, label, paths, save }: { left: string; label: string; paths
   return (
     <select className={css.left} aria-label={label} value={left} onChange={({ target }) => (target.value === '' ? setTyping(true) : save(target.value))}>
       {!paths.some(({ path }) => path === left) && <option value={left}>{formatPath(left)}</option>}
-      {paths.map(({ path, detail }) => <option key={path} value={path}>{formatPath(path)} ({detail})</option>)}
+      {paths.filter(({ path, isReplaced }) => !isReplaced || path === left).map((it) => <option key={it.path} value={it.path}>{labelOf(it)}{it.detail && ` (${it.detail})`}</option>)}
       <option value="">other field …</option>
     </select>
   )

@@ -3,6 +3,7 @@ import { lazy, Suspense, useEffect, useMemo, useReducer, useRef, useState, useSy
 import { Tab, TabList, TabPanel, Tabs } from 'react-aria-components'
 import { Blocks, key } from '../blocks/Blocks'
 import { ownModels } from '../models/ownModels'
+import type { HistoryEvent } from '../run/history'
 import { states } from '../run/states'
 import { Button, ButtonLink } from '../ui/Button'
 import { Redo, Undo, Warning } from '../ui/icons'
@@ -10,20 +11,22 @@ import { Page } from '../ui/Shell'
 import { changes as differences } from '../workflow/changes'
 import { check, isSettings } from '../workflow/check'
 import { dataFlow } from '../workflow/dataFlow'
-import { put, EditError, rename, unset } from '../workflow/edit'
-import { fieldWarnings } from '../workflow/fieldWarnings'
+import { put, EditError, unset } from '../workflow/edit'
+import { fieldErrors, fieldWarnings } from '../workflow/fieldWarnings'
 import { record, redo, TYPING, undo, whole } from '../workflow/history'
 import { HistoryStore } from '../workflow/historyStore'
 import { beside, deleteStep, inLane, moveStep, thenOf, type Spot } from '../workflow/lanes'
 import { heading } from '../workflow/names'
-import type { Changes } from '../workflow/text'
+import type { SectionEdit } from '../workflow/sections'
 import { every, listAt, read, type Block, type Path, type Workflow } from '../workflow/tree'
+import { ChangedMeaning, keepingValues, renameStep, withExports, type Rearrangement } from '../workflow/valueEdits'
 import { describeTrigger } from '../workflow/describe'
 import { agents, crews, runsOf, tools, versions } from './calls'
 import { saveDraft, type Version } from './draft'
 import { FindingList, Verdict } from './Findings'
 import css from './EditorPage.module.css'
 import { Form } from './Form'
+import { Refusal } from './Refusal'
 import { Handle, Slot } from './Slot'
 import { addNewStep, newStepName } from './steps'
 import { useTestRun } from './useTestRun'
@@ -48,6 +51,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
   const [selected, setSelected] = useState('')
   const [said, setSaid] = useReducer((old: { words: string; at: number }, words: string) => ({ words, at: old.at + 1 }), { words: '', at: 0 })
   const [dialog, setDialog] = useState<'publish' | 'merge' | null>(null)
+  const [refused, setRefused] = useState<{ message: string; insist?: () => void } | null>(null)
   const queries = useQueryClient()
 
   const now = useMemo(() => read(text), [text])
@@ -59,8 +63,6 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
 
   const own = useMemo(() => check(text), [text])
   const verdict = useValidation(text, good, own.length === 0)
-  const findings = own.length > 0 ? own : verdict.errors
-  const faulty = new Set(findings.map(({ path }) => path && key(path)))
   const made = useMemo(() => (base && now.faults.length === 0 ? differences(base.text, text).length : 0), [base, text, now])
 
   const runs = useQuery({ ...runsOf(namespace, name), enabled: base !== null }).data?.items
@@ -69,10 +71,13 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
   const catalog = useMemo(() => ({ tools: toolPage?.items ?? [], agents: agentPage?.items ?? [], crews: crewPage?.items, models: models?.map(({ id }) => ({ name: id })) }), [toolPage, agentPage, crewPage, models])
   const flow = useMemo(() => dataFlow(good, catalog), [good, catalog])
   const warnings = [...verdict.warnings, ...useMemo(() => fieldWarnings(flow), [flow])]
-  const sample = useSample(runs, good, flow, block)
+  const misread = useMemo(() => fieldErrors(flow), [flow])
+  const findings = own.length > 0 ? own : [...verdict.errors, ...misread]
+  const faulty = new Set(findings.map(({ path }) => path && key(path)))
 
   const [side, setSide] = useState(new URLSearchParams(location.search).get('side') ?? (isSettings(good) ? 'text' : 'step'))
   const trial = useTestRun(text, good)
+  const sample = useSample(runs, flow, trial.played?.history as HistoryEvent[] | undefined)
   const lit = side === 'try' && trial.current ? states(good, trial.current.steps) : undefined
 
   const [kept, setKept] = useState(true)
@@ -83,15 +88,26 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
   }, [namespace, name, text, base])
 
   /** Applies an edit from the diagram or the form as one entry in the shared undo history. */
-  function edit(label: string, changes: (workflow: Workflow) => Changes): boolean {
+  function edit(label: string, changes: SectionEdit): boolean {
     try {
-      store.edit(label, changes)
+      store.edit(label, withExports(changes, catalog))
       setSaid(label)
       return true
     } catch (refusal) {
       if (!(refusal instanceof EditError)) throw refusal
       setSaid(refusal.message)
       return false
+    }
+  }
+  /** Applies an edit of the steps or their order. A refusal stays on the screen, because it asks for a decision. */
+  function rearrange(label: string, changes: SectionEdit, done?: () => void, how: Rearrangement = {}) {
+    try {
+      store.edit(label, keepingValues(changes, catalog, how))
+      setSaid(label)
+      done?.()
+    } catch (refusal) {
+      if (!(refusal instanceof EditError)) throw refusal
+      setRefused({ message: refusal.message, insist: refusal instanceof ChangedMeaning ? () => rearrange(label, changes, done, { ...how, isMeant: true }) : undefined })
     }
   }
   function back(way: 'undo' | 'redo') {
@@ -104,7 +120,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
   useEffect(() => {
     // Listen on the window, because dragging a step loses the focus. Input fields keep their own undo.
     const listen = (event: KeyboardEvent) => {
-      if (event.defaultPrevented || (event.target as Element).matches('input, textarea, select')) return
+      if (event.defaultPrevented || (event.target as Element).closest('input, textarea, select, [role=dialog]')) return
       const turn = event.altKey && { ArrowUp: -1, ArrowDown: 1 }[event.key]
       const past = (event.ctrlKey || event.metaKey) && event.key.toLowerCase() === 'z'
       if (turn) latest.current.nudge(turn as -1 | 1)
@@ -126,8 +142,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
     const { path } = block
     const spot = beside(listAt(good, path.slice(0, -2))!, path.at(-2) as number, by)
     if (!spot) return
-    edit(`Moved ${heading(String(path.at(-1)))} ${by < 0 ? 'up' : 'down'}`, (workflow) => moveStep(workflow, path, spot))
-    focus(String(path.at(-1)))
+    rearrange(`Moved ${heading(String(path.at(-1)))} ${by < 0 ? 'up' : 'down'}`, (workflow) => moveStep(workflow, path, spot), () => focus(String(path.at(-1))), { moved: path })
   }
   useEffect(() => void (latest.current = { back, nudge }))
   /** Replaces the whole text as one undoable edit. */
@@ -142,7 +157,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
   const movedOn = base && newest && newest !== base.version
   const use = base ? `Version ${newest ?? base.version} is published${underWay > 0 ? `; ${underWay}${underWay === 50 ? ' or more' : ''} ${underWay === 1 ? 'run is' : 'runs are'} in progress` : ''}.` : 'Not published yet.'
   const state = !kept ? 'Browser storage is full, so your draft is not saved. Publish it before you leave.' : base?.text === text ? 'No changes.' : base ? `Your draft has ${made || 'some'} unpublished ${made === 1 ? 'change' : 'changes'}.` : 'Your draft is saved in this browser.'
-  const problems = <FindingList errors={findings} warnings={warnings} show={show} />
+  const problems = <FindingList errors={findings} warnings={warnings} show={show} repair={() => edit('Updated the exports', () => [])} />
 
   return (
     <Page wide title={title} lead={`${use} ${state}`}
@@ -167,12 +182,13 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
               slot={lit ? undefined : (spot, label) => <Slot spot={spot} label={label}
                 add={(step, place) => {
                   const name = newStepName(good, place, step)
-                  if (!edit(`Added ${heading(name)}`, (workflow) => addNewStep(workflow, place, step, catalog))) return
-                  setSelected(key([...place.list, place.index, name]))
-                  if (side === 'inputs' || side === 'trigger') setSide('step')
-                  focus(name)
+                  rearrange(`Added ${heading(name)}`, (workflow) => addNewStep(workflow, place, step, catalog), () => {
+                    setSelected(key([...place.list, place.index, name]))
+                    if (side === 'inputs' || side === 'trigger') setSide('step')
+                    focus(name)
+                  })
                 }}
-                drop={(path: Path, place: Spot) => void edit(`Moved ${heading(String(path.at(-1)))}`, (workflow) => moveStep(workflow, path, place))} />} />
+                drop={(path: Path, place: Spot) => rearrange(`Moved ${heading(String(path.at(-1)))}`, (workflow) => moveStep(workflow, path, place), undefined, { moved: path })} />} />
           )}
         </section>
         <Tabs className={css.side!} selectedKey={side} onSelectionChange={(next) => setSide(String(next))}>
@@ -182,16 +198,17 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
           </div>
           <TabPanel id="step" className={css.panel!}>
             {problems}
-            {block ? <Form key={key(block.path)} workflow={good} block={block} sample={sample.input} result={sample.result} catalog={catalog} onward={onward(good, block, edit)} edit={edit}
-              rename={(name) => { if (edit(`Renamed ${heading(block.name)}`, (workflow) => rename(workflow, block.path, name))) setSelected(key([...block.path.slice(0, -1), name])) }}
+            {block ? <Form key={key(block.path)} workflow={good} block={block} sample={sample} catalog={catalog} onward={onward(good, block, rearrange)} edit={edit}
+              rename={(name) => { if (edit(`Renamed ${heading(block.name)}`, renameStep(block.path, name, catalog))) setSelected(key([...block.path.slice(0, -1), name])) }}
               remove={() => {
                 const [index, { blocks }] = [block.path.at(-2) as number, listAt(good, block.path.slice(0, -2))!]
                 const next = (blocks[index + 1] ?? blocks[index - 1])?.name
-                if (!edit(`Deleted ${heading(block.name)}`, (workflow) => deleteStep(workflow, block.path))) return
-                setSelected(next ?? '')
-                focus(next)
+                rearrange(`Deleted ${heading(block.name)}`, (workflow) => deleteStep(workflow, block.path), () => {
+                  setSelected(next ?? '')
+                  focus(next)
+                })
               }} />
-              : <p className="quiet">Select a step to edit it. Use the plus button between two steps to add one.</p>}
+              : <p className="quiet">Select a step to edit it. Use a plus button on the line to add a step there.</p>}
           </TabPanel>
           <TabPanel id="inputs" className={css.panel!}>{problems}<Suspense fallback={<p className="quiet">Loading …</p>}><InputsForm workflow={good} edit={edit} /></Suspense></TabPanel>
           <TabPanel id="trigger" className={css.panel!}>{problems}<Suspense fallback={<p className="quiet">Loading …</p>}><TriggerForm workflow={good} edit={edit} /></Suspense></TabPanel>
@@ -201,7 +218,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
             </Suspense>
           </TabPanel>
           <TabPanel id="try" className={css.panel!}>
-            <Suspense fallback={<p className="quiet">Loading …</p>}><TestPanel trial={trial} workflow={good} block={block} run={(runs?.find(({ status }) => status === 'completed') ?? runs?.[0])?.id} /></Suspense>
+            <Suspense fallback={<p className="quiet">Loading …</p>}><TestPanel trial={trial} flow={flow} block={block} run={(runs?.find(({ status }) => status === 'completed') ?? runs?.[0])?.id} /></Suspense>
           </TabPanel>
         </Tabs>
       </div>
@@ -218,17 +235,18 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
           <Merge namespace={namespace} name={name} base={base} newest={newest} text={text} close={() => setDialog(null)} merged={(text, by) => replace(`Merged with version ${by.version}`, text, by)} />
         )}
       </Suspense>
+      {refused && <Refusal {...refused} close={() => setRefused(null)} />}
       <p role="status" className={css.said}>{said.words && <span key={said.at}>{said.words}</span>}</p>
     </Page>
   )
 }
 
 /** Returns the possible next steps. Returns null for a switch and for a step inside one of its branches. */
-function onward(workflow: Workflow, block: Block, edit: (label: string, changes: (workflow: Workflow) => Changes) => boolean) {
+function onward(workflow: Workflow, block: Block, rearrange: (label: string, changes: SectionEdit) => void) {
   const list = listAt(workflow, block.path.slice(0, -2))
   if (!list || block.kind === 'switch' || inLane(list, block.path.at(-2) as number)) return null
   return {
     value: thenOf(block) ?? 'continue', names: list.blocks.map(({ name }) => name).filter((name) => name !== block.name),
-    set: (then: string) => void edit(`Changed the step after ${heading(block.name)}`, (now) => then === 'continue' ? unset(now, block.path, ['then']) : put(now, block.path, ['then'], then)),
+    set: (then: string) => rearrange(`Changed the step after ${heading(block.name)}`, (now) => then === 'continue' ? unset(now, block.path, ['then']) : put(now, block.path, ['then'], then)),
   }
 }

@@ -1,12 +1,12 @@
 import { useRef, useState } from 'react'
-import { Button, Input, Label, Menu, MenuItem, MenuTrigger, Popover, Text, TextArea, TextField } from 'react-aria-components'
-import { Add, Close, Formula } from '../ui/icons'
-import { bare, formatPath } from '../workflow/condition'
+import { Button, Input, Label, Text, TextArea, TextField } from 'react-aria-components'
+import { Close, Formula } from '../ui/icons'
+import { bare } from '../workflow/condition'
 import { fieldNames } from './fieldNames'
 import css from './Form.module.css'
-import slot from './Slot.module.css'
 import type { RunSample } from './useSample'
 import { useEvaluation } from './useEvaluation'
+import { ValueMenu } from './ValueMenu'
 
 interface Props {
   label: string
@@ -24,7 +24,7 @@ interface Props {
 /** A text field that saves on blur. It shows plain references to fields by name. An expression is previewed against the values of a recent run. */
 export function Field({ label, value: source, hint, code, long, seen = null, save, remove }: Props) {
   const [asSource, setAsSource] = useState(false)
-  const names = fieldNames(code || asSource || source.includes('‹') ? [] : (seen?.known ?? []).map(({ path }) => path))
+  const names = fieldNames(code || asSource || source.includes('‹') ? [] : (seen?.known ?? []))
   const value = names.show(source)
   const [draft, setDraft] = useState(value)
   const [last, setLast] = useState(value)
@@ -33,7 +33,7 @@ export function Field({ label, value: source, hint, code, long, seen = null, sav
   const input = useRef<HTMLInputElement & HTMLTextAreaElement>(null)
   const formula = draft.trim().startsWith('${')
   const outcome = useEvaluation(here && formula ? bare(draft) : null, seen?.values ?? null)
-  const done = (now = draft) => { if (names.parse(now) !== source) save(names.parse(now)) }
+  const done = (now = draft) => { if (now !== value) save(names.parse(now)) }
   const insert = (path: string) => {
     const at = input.current?.selectionStart ?? draft.length
     const inside = formula && at > draft.indexOf('${') + 1 && at <= draft.lastIndexOf('}')
@@ -49,16 +49,7 @@ export function Field({ label, value: source, hint, code, long, seen = null, sav
         <Label>{label}</Label>
         {formula && <span className={css.formula}><Formula size={13} aria-hidden />expression</span>}
         {value !== source && <Button className={css.small!} aria-label={`Edit ${label} as an expression`} onPress={() => setAsSource(true)}><Formula size={13} /></Button>}
-        {seen && seen.known.length > 0 && (
-          <MenuTrigger>
-            <Button className={css.small!} aria-label={`Insert a value into ${label}`}><Add size={13} />value</Button>
-            <Popover className={slot.popover!} placement="bottom end">
-              <Menu aria-label="Available values" className={slot.menu!} onAction={(path) => insert(String(path))}>
-                {seen.known.map(({ path, detail }) => <MenuItem key={path} id={path} textValue={formatPath(path)} className={slot.item!}><span className={css.known}><b>{formatPath(path)}</b><span>{detail}</span></span></MenuItem>)}
-              </Menu>
-            </Popover>
-          </MenuTrigger>
-        )}
+        {seen && <ValueMenu label={label} values={seen.known} insert={insert} />}
         {remove && <Button className={css.small!} aria-label={`Remove ${label}`} onPress={remove}><Close size={13} /></Button>}
       </span>
       {long || rows > 1

@@ -11,16 +11,16 @@ export function Verdict({ errors, warnings }: { errors: number; warnings: number
   return <span className={css.verdict}><Check size={15} />No errors</span>
 }
 
-interface Props { errors: Finding[]; warnings: Finding[]; show: (path: Path | null) => void }
+interface Props { errors: Finding[]; warnings: Finding[]; show: (path: Path | null) => void; repair: () => void }
 
 /** Lists the errors and warnings of a draft. Each leads to its step. */
-export function FindingList({ errors, warnings, show }: Props) {
+export function FindingList({ errors, warnings, show, repair }: Props) {
   if (errors.length + warnings.length === 0) return null
   return (
     <ul className={css.findings}>
-      {[...errors, ...warnings].map(({ message, path }, index) => (
+      {[...errors, ...warnings].map(({ message, path, isRepairable }, index) => (
         <li key={index}>
-          <button type="button" data-warning={index >= errors.length || undefined} onClick={() => show(path)}>{message}</button>
+          <button type="button" data-warning={index >= errors.length || undefined} onClick={() => (isRepairable ? repair() : show(path))}>{message}</button>
         </li>
       ))}
     </ul>

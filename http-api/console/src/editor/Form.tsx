@@ -7,11 +7,13 @@ import { simplified } from '../workflow/arguments'
 import { iso, time } from '../workflow/duration'
 import { addCase, removeCase, renameCase } from '../workflow/cases'
 import { clear, flow, partsSource, put, rewrite } from '../workflow/edit'
+import { exportOf, onlySavesValues } from '../workflow/exports'
 import { fieldsOf, nodeAt, type Field as Known } from '../workflow/fields'
 import { casesOf, lanesOf } from '../workflow/lanes'
 import { heading } from '../workflow/names'
 import type { Catalog } from '../workflow/outputs'
 import { source, type Plain } from '../workflow/scalar'
+import { stageOf } from '../workflow/sites'
 import type { Changes } from '../workflow/text'
 import { listAt, retried, type Block, type Path, type Workflow } from '../workflow/tree'
 import { describeStep } from '../workflow/describe'
@@ -23,7 +25,7 @@ import { Escalations, isPlainEscalation } from './Escalations'
 import { Field } from './Field'
 import css from './Form.module.css'
 import { ApproverPicker, ArgumentPicker, ChannelPicker } from './NamePickers'
-import type { RunSample } from './useSample'
+import type { RunSample, Sampler } from './useSample'
 import { Values } from './Values'
 
 /** The current and the possible `then` targets of a step. */
@@ -32,9 +34,7 @@ export interface Onward { value: string; names: string[]; set: (then: string) =>
 interface Props {
   workflow: Workflow
   block: Block
-  sample: RunSample | null
-  /** The fields of the step's own result. */
-  result: RunSample | null
+  sample: Sampler
   catalog: Catalog
   onward: Onward | null
   edit: (label: string, changes: (workflow: Workflow) => Changes) => boolean
@@ -44,24 +44,23 @@ interface Props {
 
 const APPROVAL = ['with', 'approval']
 
-export function Form({ workflow, block, sample, result, catalog, onward, edit, rename, remove }: Props) {
+export function Form({ workflow, block, sample, catalog, onward, edit, rename, remove }: Props) {
   const [opened, setOpened] = useState<string[]>([])
   const change = (changes: (now: Workflow) => Changes) => void edit(`Changed ${heading(block.name)}`, changes)
   const inner = retried(block)
   const call = inner ?? block
   const fields = [...(inner ? fieldsOf(inner).map((field) => ({ field, of: inner })) : []), ...fieldsOf(block).map((field) => ({ field, of: block }))]
   const id = (of: Block, { keys }: Known) => `${of.name} ${keys.join('.')}`
-  const shown = ({ field, of }: (typeof fields)[number]) => field.wanted || nodeAt(of, field.keys) !== undefined || opened.includes(id(of, field))
+  const isGenerated = (of: Block, { keys }: Known) => keys.join('.') === 'export.as' && onlySavesValues(exportOf(workflow, of))
+  const shown = ({ field, of }: (typeof fields)[number]) => field.wanted || (nodeAt(of, field.keys) !== undefined && !isGenerated(of, field)) || opened.includes(id(of, field))
   const rest = fields.filter((one) => !shown(one) && (one.of === block || !['input.from', 'output.as', 'export.as', 'timeout.after', 'metadata.signalbox.labels', 'if'].includes(one.field.keys.join('.'))))
   const shared = { text: workflow.text, catalog, change }
-  // These transforms see the step's result, so the fields of its input would be wrong there.
-  const seenBy = ({ keys }: Known) => (keys[0] === 'output' || keys[0] === 'export' ? result : sample)
   return (
     <form className={css.form} onSubmit={(event) => event.preventDefault()}>
       <header><h2>{heading(block.name)}</h2><p className="quiet">{describeStep(block)}</p></header>
       <Field label="Name" value={block.name} save={rename} code />
-      {block.kind === 'switch' && <SwitchCases workflow={workflow} block={block} seen={sample} change={change} />}
-      {fields.filter(shown).map(({ field, of }) => <StepField key={id(of, field)} field={field} of={of} seen={seenBy(field)} {...shared} />)}
+      {block.kind === 'switch' && <SwitchCases workflow={workflow} block={block} seen={sample(block, 'input')} change={change} />}
+      {fields.filter(shown).map(({ field, of }) => <StepField key={id(of, field)} field={field} of={of} seen={sample(of, stageOf(field.keys))} {...shared} />)}
       {call.task?.get('call') === 'tool' && nodeAt(call, APPROVAL) && <Button look="quiet" onPress={() => change((now) => clear(now, call.path, APPROVAL))}><Delete size={15} />Remove approval</Button>}
       {onward && (
         <Choice label="Next step" value={onward.value} save={onward.set} choices={{ continue: 'continue with the next step', end: 'end the workflow', ...Object.fromEntries(onward.names.map((name) => [name, `go to ${heading(name)}`])) }} />

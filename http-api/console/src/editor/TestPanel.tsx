@@ -8,18 +8,21 @@ import { formatError, stepHeading, pointer } from '../run/describe'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
 import { Value } from '../ui/Value'
+import type { DataFlow } from '../workflow/dataFlow'
 import { heading } from '../workflow/names'
 import { restoreDigits } from '../workflow/scalar'
-import type { Block, Workflow } from '../workflow/tree'
+import { every, type Block } from '../workflow/tree'
 import form from '../workflows/Lists.module.css'
 import { initialValue, type Schema } from '../workflows/schema'
 import { Json, SchemaField } from '../workflows/SchemaForm'
 import css from './TestPanel.module.css'
 import { mocksFromHistory, type StandIn } from './mocks'
+import { editableFields, readFields } from './testFields'
+import { TestValue } from './TestValue'
 import type { useTestRun } from './useTestRun'
 
 type Asked = Schemas['Rehearsed']['asked'][number]
-interface Props { trial: ReturnType<typeof useTestRun>; workflow: Workflow; block: Block | null; /** A real run whose results can be reused. */ run?: string }
+interface Props { trial: ReturnType<typeof useTestRun>; flow: DataFlow; block: Block | null; /** A real run whose results can be reused. */ run?: string }
 
 /** A dry run stops after this many events, so it needs no later results. */
 const MAX_EVENTS = 5000
@@ -36,7 +39,8 @@ async function readHistory(id: string): Promise<HistoryEvent[]> {
 }
 
 /** Tests the draft in a dry run. The run proceeds until it needs a mock result, and then asks for it. */
-export default function TestPanel({ trial: { given, give, played, current, play, isPending, error }, workflow, block, run }: Props) {
+export default function TestPanel({ trial: { given, give, played, current, play, isPending, error }, flow, block, run }: Props) {
+  const { workflow } = flow
   const schema = (restoreDigits(workflow.document.clone()).toJS() as { input?: { schema?: { document?: Schema } } } | null)?.input?.schema?.document
   const input = given.input ?? (schema && initialValue(schema))
   // The fields keep their own state, so they are remounted when results are loaded from a run.
@@ -48,8 +52,11 @@ export default function TestPanel({ trial: { given, give, played, current, play,
   const step = block && current?.steps.get(pointer(block))
   const trouble = error ?? take.error
   const change = (next: unknown) => give({ ...given, input: next })
+  // A result that was left empty is an empty object, so that the test goes on.
+  const unanswered = (played?.asked ?? []).filter(({ wants, task }) => wants === 'result' && given.standIns[named(task)]?.result === undefined && given.standIns[named(task)]?.status === undefined)
+  const standIns = { ...given.standIns, ...Object.fromEntries(unanswered.map(({ task }) => [named(task), { ...given.standIns[named(task)], result: {} }])) }
   return (
-    <form className={`${form.form} ${css.trial}`} onSubmit={(event) => { event.preventDefault(); if (!isPending) play({ ...given, input }) }}>
+    <form className={`${form.form} ${css.trial}`} onSubmit={(event) => { event.preventDefault(); if (!isPending) play({ ...given, input, standIns }) }}>
       <div className={css.acts}>
         <Button type="submit" look="main">{played ? 'Run test again' : 'Run test'}</Button>
         {run && <Button onPress={() => take.mutate()}>Use results from a real run</Button>}
@@ -62,9 +69,9 @@ export default function TestPanel({ trial: { given, give, played, current, play,
       {step && <section className={css.part}><h2>{heading(block.name)}</h2><p className="quiet">Input</p><Value value={step.input} /><p className="quiet">Output</p><Value value={step.output} /></section>}
       {played?.asked.toReversed().map((asked) => {
         const own = given.standIns[named(asked.task)] ?? {}
-        return <MockEditor key={`${taken} ${asked.wants} ${asked.task}`} asked={asked} given={own} give={(more) => give({ ...given, standIns: { ...given.standIns, [named(asked.task)]: { ...own, ...more } } })} />
+        return <MockEditor key={`${taken} ${asked.wants} ${asked.task}`} asked={asked} flow={flow} given={own} give={(more) => give({ ...given, standIns: { ...given.standIns, [named(asked.task)]: { ...own, ...more } } })} />
       })}
-      <div key={taken} className={css.part}>{schema ? <SchemaField schema={schema} root={schema} label="" value={input} needed change={change} /> : <Json label="Input" value={input} change={change} />}</div>
+      <div key={taken} className={css.part}>{schema ? <SchemaField schema={schema} root={schema} label="" value={input} needed change={change} /> : <TestValue label="Input" empty="No step reads a field of the input." fields={readFields(flow, null)} value={input} change={change} />}</div>
     </form>
   )
 }
@@ -77,8 +84,9 @@ function TestResult({ played: { status, output, error, asked, cut } }: { played:
   return open ? <StatusBadge state="asks" word={`Enter a mock result for “${stepHeading(open.task)}”`} /> : <StatusBadge state="waits" word="With these mock results, the workflow waits forever" />
 }
 
-function MockEditor({ asked, given, give }: { asked: Asked; given: StandIn; give: (more: StandIn) => void }) {
+function MockEditor({ asked, flow, given, give }: { asked: Asked; flow: DataFlow; given: StandIn; give: (more: StandIn) => void }) {
   const step = stepHeading(asked.task)
+  const block = [...every(flow.workflow.main)].find((it) => named(pointer(it)) === named(asked.task))
   return (
     <div className={css.part}>
       {asked.wants === 'decision' && (
@@ -88,10 +96,10 @@ function MockEditor({ asked, given, give }: { asked: Asked; given: StandIn; give
           </select>
         </label>
       )}
-      {asked.wants === 'decision' && given.decision === 'approve' && <Json label={`Edits at “${step}”`} hint='For example, {"amount": 200}' value={given.data} change={(data) => give({ data: data as StandIn['data'] })} />}
+      {asked.wants === 'decision' && given.decision === 'approve' && <TestValue label={`Edits at “${step}”`} empty="The approver cannot change any value." fields={block ? editableFields(flow, block) : []} value={given.data} change={(data) => give({ data: Object.keys(data ?? {}).length > 0 ? (data as StandIn['data']) : undefined })} />}
       {asked.wants === 'events' && <Json label={`Events for “${step}”`} hint='For example, [{"type": "order.paid", "data": {}}]' value={given.events} change={(events) => give({ events: events === undefined ? undefined : ([events].flat() as StandIn['events']) })} />}
       {asked.wants === 'result' && <>
-        {given.status === undefined ? <Json label={`Result of “${step}”`} hint="JSON. Enter {} if the result does not matter." value={given.result} change={(result) => give({ result })} />
+        {given.status === undefined ? <TestValue label={`Result of “${step}”`} empty="No step reads a field of this result. Run the test again to continue." fields={block ? readFields(flow, block) : []} value={given.result} change={(result) => give({ result })} />
           : <label className={form.field}><span>Error status of “{step}”</span><input type="number" required min={400} max={599} defaultValue={given.status} onChange={({ target }) => give({ status: Number(target.value) })} /></label>}
         <label className={form.check}><input type="checkbox" checked={given.status !== undefined} onChange={({ target }) => give({ status: target.checked ? 503 : undefined })} />Make “{step}” fail</label>
       </>}

@@ -1,18 +1,19 @@
-import { formatPath } from '../workflow/condition'
+import { labelOf, type Suggestion } from '../workflow/suggestions'
 
-/** Converts between a text with expressions, and the same text with a name such as ‹order› for each plain field. */
+/** Converts between a text with expressions, and the same text with a name such as ‹Draft: message› for each value. */
 export interface FieldNames {
   show: (source: string) => string
   parse: (text: string) => string
 }
 
-/** Names these paths. Paths that would have the same name keep their own form, so that a name is never ambiguous. */
-export function fieldNames(paths: string[]): FieldNames {
-  const words = paths.map(formatPath)
-  const names = words.map((word, i) => `‹${words.indexOf(word) === words.lastIndexOf(word) ? word : paths[i]}›`)
+/** Names these values. Values that would have the same name keep their paths, so that a name is never ambiguous. */
+export function fieldNames(values: Pick<Suggestion, 'path' | 'alias' | 'group' | 'name'>[]): FieldNames {
+  const labels = values.map(labelOf)
+  const names = labels.map((label, i) => `‹${labels.indexOf(label) === labels.lastIndexOf(label) ? label : values[i]!.path}›`)
+  const nameOf = (path: string) => names[values.findIndex((it) => it.path === path || it.alias === path)]
   return {
-    show: (source) => source.replace(/\$\{ (\S+) \}/g, (whole, path: string) => names[paths.indexOf(path)] ?? whole),
+    show: (source) => source.replace(/\$\{ (\S+) \}/g, (whole, path: string) => nameOf(path) ?? whole),
     parse: (text) =>
-      text.replace(/‹[^‹›]*›/g, (name) => (names.includes(name) ? `\${ ${paths[names.indexOf(name)]} }` : name)),
+      text.replace(/‹[^‹›]*›/g, (name) => (names.includes(name) ? `\${ ${values[names.indexOf(name)]!.path} }` : name)),
   }
 }

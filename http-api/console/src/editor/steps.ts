@@ -1,11 +1,13 @@
 import * as icons from '../ui/icons'
 import { dataFlow } from '../workflow/dataFlow'
+import { whole } from '../workflow/history'
 import { addStep, type Spot } from '../workflow/lanes'
 import type { Catalog } from '../workflow/outputs'
 import { write } from '../workflow/scalar'
 import { defaultBranch, defaultList, suggestions, type Suggestion } from '../workflow/suggestions'
 import { apply, type Changes } from '../workflow/text'
 import { listAt, read, type Workflow } from '../workflow/tree'
+import { writeExports } from '../workflow/valueEdits'
 
 /** The step types in the add menu, each with its initial YAML. */
 export const STEPS = [
@@ -39,15 +41,16 @@ export function newStepName(workflow: Workflow, spot: Spot, step: StepType): str
   return name
 }
 
-/** Adds a step that refers to an existing tool, agent, model or crew and reads only fields that it receives. */
+/** Adds a step that refers to an existing tool, agent, model or crew and reads only values that exist. */
 export function addNewStep(workflow: Workflow, spot: Spot, step: StepType, catalog: Catalog): Changes {
   const name = newStepName(workflow, spot, step)
   const add = (offered: Suggestion[]) => addStep(workflow, spot, stepText(step, name, catalog, offered), name)
-  // The step's input depends on the branches around it, so it is found by adding the step on trial.
+  // The values of a step depend on the branches around it, so they are found by adding the step on trial.
   const trial = read(apply(workflow.text, add([])))
   const added = listAt(trial, spot.list)?.blocks.find((block) => block.name === name)
-  const { steps, workflowInput } = dataFlow(trial, catalog)
-  return add(suggestions((added && steps.get(added)?.input) ?? [], workflowInput))
+  const flow = dataFlow(trial, catalog)
+  const final = read(apply(workflow.text, add(added ? suggestions(flow, added, 'input') : [])))
+  return whole(workflow.text, writeExports(flow, dataFlow(final, catalog)).workflow.text)
 }
 
 function stepText(step: StepType, name: string, { tools, agents, models, crews }: Catalog, offered: Suggestion[]): string {

@@ -39,5 +39,5 @@ it('adds a step for a model with a field for each message, and offers its reply 
   const [model, next] = [...every(workflow.main)]
   expect(model!.task!.getIn(['with', 'model'])).toBe('openai/gpt-5')
   expect(fieldsOf(model!).slice(0, 3).map(({ label }) => label)).toEqual(['Model', 'Instructions', 'Prompt'])
-  expect(suggestions(dataFlow(workflow, catalog).steps.get(next!)!.input, []).map(({ path }) => path)).toContain('.choices[0].message.content')
+  expect(suggestions(dataFlow(workflow, catalog), next!, 'input')[0]).toMatchObject({ name: 'reply', path: '$context.askModel.choices[0].message.content' })
 })

@@ -3,10 +3,9 @@ import { describe, expect, it } from 'vitest'
 import { addNewStep, STEPS } from '../editor/steps'
 import { TEMPLATES } from '../workflows/templates'
 import { dataFlow } from './dataFlow'
-import { templateReads } from './fieldReads'
-import { fieldWarnings } from './fieldWarnings'
+import { expressionsIn, rebase } from './fieldReads'
+import { fieldErrors, fieldWarnings } from './fieldWarnings'
 import type { Catalog } from './outputs'
-import { suggestions } from './suggestions'
 import { apply } from './text'
 import { read } from './tree'
 
@@ -18,7 +17,7 @@ const APPROVAL = "ask: { call: approval, with: { title: Pay, approvers: ['role:b
 const INPUT = 'input: { schema: { document: { type: object, properties: { order: { type: string } } } } }\n'
 
 const definition = (...steps: string[]) => `do:\n${steps.map((step) => `  - ${step}\n`).join('')}`
-const warnings = (text: string) => fieldWarnings(dataFlow(read(text), catalog)).map(({ message }) => message)
+const warnings = (text: string) => [fieldErrors, fieldWarnings].flatMap((find) => find(dataFlow(read(text), catalog))).map(({ message }) => message)
 
 function append(text: string, type: string): string {
   const workflow = read(text)
@@ -28,13 +27,13 @@ function append(text: string, type: string): string {
 
 describe('a new step', () => {
   it.each([
-    [APPROVAL, '.decision == "approve"'],
-    ['ask: { call: agent, with: { agent: critic } }', '.data.verdict == "good"'],
-    ['ask: { call: agent, with: { agent: writer } }', '.message != ""'],
-    ['look: { call: tool, with: { tool: shop.order } }', '.paid == true'],
-    ['get: { call: http, with: { output: response } }', '.statusCode == 200'],
-    ['get: { call: http }', '. != null'],
-    ['hear: { listen: { to: {} } }', 'length > 0'],
+    [APPROVAL, '$context.ask.decision == "approve"'],
+    ['ask: { call: agent, with: { agent: critic } }', '$context.ask.data.verdict == "good"'],
+    ['ask: { call: agent, with: { agent: writer } }', '$context.ask.message != ""'],
+    ['look: { call: tool, with: { tool: shop.order } }', '$context.look.paid == true'],
+    ['get: { call: http, with: { output: response } }', '$context.get.statusCode == 200'],
+    ['get: { call: http }', '$context.get != null'],
+    ['hear: { listen: { to: {} } }', '$context.hear != []'],
   ])('after %s branches on %s', (step, condition) => {
     expect(append(definition(step), 'chooseBranch')).toContain(`\${ ${condition} }`)
   })
@@ -83,19 +82,27 @@ it.each([
   ['${ .a.b + (.c) } and ${ .d }', ['a.b', 'c', 'd']],
   ['${ "x.y \\(.a) }" }', ['a']],
   ['${ [.a[] | .b] + [.c] }', ['a', 'c']],
-  ['${ map(.a) + $item.b + .[0].c + 1.5 }', []],
-  ['${ .a // .b? }', []],
+  ['${ map(.a) + $item.b + .[0].c + 1.5 }', ['0.c']],
+  ['${ $a | f as $x | .a }', []],
+  ['${ $a as $x | .a }', ['a']],
+  ['${ { k: $a | f, l: .b } }', ['b']],
+  ['${ if $a | f then .b else .c end }', ['b', 'c']],
   ['${ if (.a) then { k: .b } else . end }', ['a', 'b']],
   ['${ reduce .[] as $x (0; .a) }', []],
   ['${HOME}/.profile', []],
 ])('%s reads %j from its input', (text, paths) => {
-  expect(templateReads(text).map(({ keys }) => keys.join('.'))).toEqual(paths)
+  const reads = expressionsIn(text).flatMap((it) => it.reads).filter(({ root, keys }) => root === '.' && keys.length > 0)
+  expect(reads.map(({ keys }) => keys.join('.'))).toEqual(paths)
 })
 
-it('suggests returned fields and inputs, and drops the values of an older version', () => {
-  const workflow = read(INPUT + definition('note: { set: { size: 1 } }', 'next: { set: {} }'))
-  const { steps, workflowInput } = dataFlow(workflow, catalog)
-  const sampled = [{ path: '.removed', value: 1 }, { path: '$context.owner', value: 'Ann' }]
-  expect(suggestions(steps.get(workflow.main!.blocks[1]!)!.input, workflowInput, sampled).map(({ path }) => path))
-    .toEqual(['.size', '$workflow.input.order', '$context.owner'])
+it.each([
+  ['Dear ${ .name }, ${ $x.a }', 'Dear ${ $v.name }, ${ $x.a }'],
+  ['${ [.[] | select(.ok)] | length }', '${ [$v[] | select(.ok)] | length }'],
+  ['${ . + ."a b" + .["c"] }', '${ $v + $v."a b" + $v["c"] }'],
+  ['${ length + .a }', '${ $v | (length + .a) }'],
+  ['${ { id, n: 1 } }', '${ $v | ({ id, n: 1 }) }'],
+  ['${ .a = 1 }', '${ $v | (.a = 1) }'],
+  ['${ { id: now } }', '${ { id: now } }'],
+])('%s reads from a variable as %s', (text, rebased) => {
+  expect(rebase(text, expressionsIn(text), ({ root }) => (root === '.' ? '$v' : undefined))).toBe(rebased)
 })

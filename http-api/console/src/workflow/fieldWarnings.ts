@@ -1,67 +1,91 @@
 import type { Schema } from '../workflows/schema'
 import type { Finding } from './check'
-import type { DataFlow, Origin, StepData } from './dataFlow'
-import { expressionReads, templateReads, type FieldRead } from './fieldReads'
-import { casesOf } from './lanes'
+import { declaredInput, hasRun, isReached, latestOf, positionalOrigins, stateAt, type DataFlow } from './dataFlow'
+import { approvedJq } from './exports'
+import type { FieldRead } from './fieldReads'
+import {
+  addressOf, isWithin, namedValues, readsOfKey, replacementsAt, usesContextElsewhere, WORKFLOW_INPUT,
+} from './namedValues'
 import { heading, joinWords } from './names'
-import { value, type Block } from './tree'
+import { fieldSchema } from './outputs'
+import { childPath } from './sample'
+import type { Site } from './sites'
+import { describeAddress } from './suggestions'
+import type { Block } from './tree'
 
-/** Warns about each field that a step reads although none of the steps before it returns that field. */
-export function fieldWarnings({ steps, workflowInput }: DataFlow): Finding[] {
-  const blocks = [...steps].toSorted(([a], [b]) => a.body.from - b.body.from)
-  return blocks.flatMap(([block, data]) => {
-    const messages = readsOf(block, data).flatMap(([reads, origins]) =>
-      reads.flatMap((read) => describeMistake(block, read, read.root === '.' ? origins : workflowInput) ?? []))
-    return [...new Set(messages)].map((message) => ({ message, at: block.nameAt, path: block.path }))
+const quote = ({ name }: Block) => `“${heading(name)}”`
+const finding = (block: Block, message: string): Finding => ({ message, at: block.nameAt, path: block.path })
+
+function checkReads(flow: DataFlow, check: (site: Site & { block: Block }, read: FieldRead) => string | null): Finding[] {
+  const findings = flow.sites.flatMap(({ block, ...site }) =>
+    block && isReached(stateAt(flow, { block, ...site }))
+      ? site.reads.flatMap((read) => check({ block, ...site }, read) ?? []).map((it) => finding(block, `${quote(block)} ${it}`))
+      : [],
+  )
+  return findings.filter(({ message }, index) => findings.findIndex((it) => it.message === message) === index)
+}
+
+/** Finds the reads of `$context` that are certainly empty, and the exports that no longer match their arguments. */
+export function fieldErrors(flow: DataFlow): Finding[] {
+  const empty = checkReads(flow, (site, { root, keys: [key], isTolerant }) => {
+    if (root !== '$context' || typeof key !== 'string' || isTolerant || usesContextElsewhere(flow)) return null
+    const sets = (block: Block) => flow.exports.get(block)!.entries.some((it) => it.key === key && it.holds !== 'kept')
+    const writers = latestOf(stateAt(flow, site), key).flatMap(({ block }) => block ?? [])
+    if (writers.some((block) => sets(block) || !flow.exports.get(block)!.isKnown)) return null
+    const source = [...flow.exports.keys()].find(sets)
+    if (!source) return `reads $context.${key}, which no step provides. Choose another value.`
+    const hasLost = writers[0] && hasRun(stateAt(flow, site), source)
+    return `uses a value from ${quote(source)}, ${hasLost ? `which the export of ${quote(writers[0]!)} discards` : 'which does not run before it'}.`
   })
+  const stale = namedValues(flow).flatMap(({ block, holds, key, isSaved }): Finding[] => {
+    const names = [...new Set(readsOfKey(flow, key).flatMap(({ read }) => read.keys.slice(1, 2).map(String)))]
+    if (holds !== 'approved' || !isSaved || readsOfKey(flow, key).length === 0) return []
+    if (flow.exports.get(block)!.entries.some(({ jq }) => jq === approvedJq(block, names))) return []
+    return [{ ...finding(block, `The export of ${quote(block)} does not match its arguments. Select this message to update it.`), isRepairable: true }]
+  })
+  return [...empty, ...stale]
 }
 
-/** Returns the schema of a field, or null if the value certainly lacks it. */
-export function fieldSchema(schema: Schema, keys: readonly string[]): Schema | null {
-  const [key, ...rest] = keys
-  if (key === undefined) return schema
-  if (typeof schema.type === 'string' && schema.type !== 'object') return null
-  if (schema.properties && Object.hasOwn(schema.properties, key)) return fieldSchema(schema.properties[key] ?? {}, rest)
-  return schema.additionalProperties === false && !schema.patternProperties ? null : {}
+/** Warns about reads of a field that does not exist, of a step that may not have run, and of a value before its edit. */
+export const fieldWarnings = (flow: DataFlow): Finding[] =>
+  checkReads(flow, (site, read) => describeStale(flow, site, read) ?? (read.isTolerant ? null : describeMistake(flow, site, read)))
+
+function describeStale(flow: DataFlow, site: Site, read: FieldRead): string | null {
+  const address = addressOf(flow, site, read)
+  const found = address && replacementsAt(flow, stateAt(flow, site)).find(({ source }) => isWithin(address, source))
+  if (!found) return null
+  return `uses ‹${describeAddress(address)}›, which the approver of ${quote(found.by.block)} can change. The approved value is ‹${describeAddress(found.by)}›.`
 }
 
-/** Pairs the reads of each part of a step with the values that this part sees. */
-function readsOf(block: Block, { received, input, result, output }: StepData): [FieldRead[], Origin[]][] {
-  const get = (...keys: string[]) => value(block.task, ...keys)
-  const isMap = get('call') === 'map'
-  const expressions = [get('for', 'in'), isMap ? get('with', 'in') : undefined, ...casesOf(block).map(({ when }) => when)]
-  const templates = [isMap ? undefined : get('with'), get('set'), get('emit'), get('raise'), get('wait'), get('run', 'workflow')]
-  return [
-    [[get('if'), get('input', 'from')].flatMap(bareReads), received],
-    [[...expressions.flatMap(bareReads), ...templates.flatMap(nestedReads)], input],
-    [bareReads(get('output', 'as')), result],
-    [bareReads(get('export', 'as')), output],
-  ]
+interface Source {
+  block: Block | null
+  schema: Schema
 }
 
-/** Reads a field in which a string is an expression even without `${ }`. */
-const bareReads = (given: unknown) => (typeof given === 'string' && !given.includes('${') ? expressionReads(given) : nestedReads(given))
-
-function nestedReads(given: unknown): FieldRead[] {
-  if (typeof given === 'string') return templateReads(given)
-  return typeof given === 'object' && given !== null ? Object.values(given).flatMap(nestedReads) : []
-}
-
-function describeMistake(block: Block, { root, keys, comparedWith }: FieldRead, origins: Origin[]): string | null {
-  const path = `${root === '.' ? '' : root}.${keys.join('.')}`
-  const step = `“${heading(block.name)}”`
+function describeMistake(flow: DataFlow, site: Site, read: FieldRead): string | null {
+  const named = read.root === '$context' && namedValues(flow).find((it) => it.isSaved && it.key === read.keys[0])
+  const state = stateAt(flow, site)
+  if (named && !hasRun(state, named.block) && latestOf(state, named.block).some(({ block }) => block)) {
+    return `uses a value from ${quote(named.block)}, which does not always run before it. The value can be empty.`
+  }
+  const origins: Source[] =
+    read.root === WORKFLOW_INPUT ? [{ block: null, schema: declaredInput(flow.workflow) }]
+    : named && named.holds === 'result' ? flow.steps.get(named.block)!.output.value
+    : read.root === '.' && site.isWritable ? positionalOrigins(flow, site, read)!
+    : []
+  const keys = read.keys.slice(named ? 1 : 0)
+  if (origins.length === 0 || keys.length === 0) return null
+  const path = read.keys.reduce<string>(childPath, read.root)
   const found = origins.map(({ schema }) => fieldSchema(schema, keys)).filter((schema) => schema !== null)
-  if (origins.length === 0) return null
-  if (found.length === 0) return `${step} reads ${path}, ${describeAbsence(origins, keys)}`
+  if (found.length === 0) return `reads ${path}, ${describeAbsence(origins[0]!, keys)}`
   const choices = found.every((schema) => Array.isArray(schema.enum)) ? found.flatMap((schema) => schema.enum!) : null
-  if (comparedWith === undefined || !choices || choices.includes(comparedWith)) return null
+  if (read.comparedWith === undefined || !choices || choices.includes(read.comparedWith)) return null
   const possible = [...new Set(choices)].map((choice) => JSON.stringify(choice))
-  return `${step} compares ${path} with ${JSON.stringify(comparedWith)}, but its value is ${joinWords(possible, 'or')}.`
+  return `compares ${path} with ${JSON.stringify(read.comparedWith)}, but its value is ${joinWords(possible, 'or')}.`
 }
 
-function describeAbsence(origins: Origin[], keys: string[]): string {
-  const { step, schema } = origins[0]!
-  const subject = step === null ? 'the workflow’s input' : `the output of “${step}”`
+function describeAbsence({ block, schema }: Source, keys: FieldRead['keys']): string {
+  const subject = block ? `the output of ${quote(block)}` : 'the workflow’s input'
   if (schema.type === 'array') return `but ${subject} is a list. Its first item is .[0].`
   const fields = Object.entries(schema.properties ?? {}).filter(([, field]) => !field?.optional).map(([name]) => `.${name}`)
   const offered = fields.length > 0 && !fields.includes(`.${keys[0]}`) ? ` It has ${fields.slice(0, 8).join(', ')}.` : ''

@@ -4,7 +4,7 @@ import { value, type Block } from './tree'
 
 /** The tools, agents, models and crews that steps refer to. Their schemas describe the results of those steps. */
 export interface Catalog {
-  tools: readonly { name: string; description?: string; parameters?: object; result?: object }[]
+  tools: readonly { name: string; description?: string; parameters?: object; result?: object; approvalNeed?: { when: string } }[]
   agents: readonly { name: string; outputSchema?: object }[]
   models?: readonly { name: string }[]
   crews?: readonly { name: string }[]
@@ -37,6 +37,16 @@ export function templateSchema(template: unknown): Schema {
   return typeof template === 'string' && template.includes('${') ? UNKNOWN : { type: typeof template }
 }
 
+/** Returns the schema of a field, or null if the value certainly lacks it. */
+export function fieldSchema(schema: Schema, keys: readonly (string | number)[]): Schema | null {
+  const [key, ...rest] = keys
+  if (key === undefined) return schema
+  if (typeof key === 'number') return {}
+  if (typeof schema.type === 'string' && schema.type !== 'object') return null
+  if (schema.properties && Object.hasOwn(schema.properties, key)) return fieldSchema(schema.properties[key] ?? {}, rest)
+  return schema.additionalProperties === false && !schema.patternProperties ? null : {}
+}
+
 /**
  * Returns the schema of a step's own result, before `output.as`.
  * Returns null for a step that passes on its input or the output of its nested steps.
@@ -44,14 +54,14 @@ export function templateSchema(template: unknown): Schema {
 export function resultSchema({ kind, task }: Block, catalog: Catalog): Schema | null {
   const get = (...keys: string[]) => value(task, ...keys)
   switch (kind) {
-    case 'switch': case 'wait': case 'do': case 'try': case 'raise': return null
+    case 'switch': case 'wait': case 'do': case 'try': case 'for': case 'raise': return null
     case 'set': return templateSchema(get('set'))
     case 'fork': return get('fork', 'compete') === true ? UNKNOWN : LIST
     case 'listen': return LIST
     case 'emit': return EVENT
     case 'run': return runSchema(get)
     case 'call': return callSchema(get, catalog)
-    case 'for': case 'unknown': return UNKNOWN
+    case 'unknown': return UNKNOWN
   }
 }
 

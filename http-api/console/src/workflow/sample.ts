@@ -1,8 +1,17 @@
-import type { Path } from './tree'
+import type { Block, Path } from './tree'
 
 /** The values that a step saw in a run: its input, the context and the input of the run. */
 export interface Sample { input: unknown; context: unknown; begin: unknown }
-export interface Known { path: string; value: unknown }
+
+/** The values of a recent run, or of a test. */
+export interface Examples {
+  input: unknown
+  context: object | null
+  output: (block: Block) => unknown
+  /** The arguments that a call has sent. */
+  sent: (block: Block) => unknown
+}
+
 interface Event { type: string; task: string; data?: unknown }
 
 const names = (path: Path) => path.filter((part) => typeof part === 'string').join('/')
@@ -31,22 +40,10 @@ export function sampleAt(events: readonly Event[], path: Path, above: Path | nul
   return handed ?? (events.length > 0 && !above ? { ...now, input: now.begin, context: null } : null)
 }
 
-/** Returns the jq path of a field. */
-export const childPath = (path: string, key: string) => (/^[A-Za-z_]\w*$/.test(key) ? `${path === '.' ? '' : path}.${key}` : `${path}[${JSON.stringify(key)}]`)
+/** Returns the jq path of a field or an item. */
+export const childPath = (path: string, key: string | number) => (typeof key === 'string' && /^[A-Za-z_]\w*$/.test(key) ? `${path === '.' ? '' : path}.${key}` : `${path}[${JSON.stringify(key)}]`)
 
-/** Lists the paths in a sample that an expression can refer to, with their values. */
-export function known({ input, context }: Sample, most = 80): Known[] {
-  const found: Known[] = []
-  const walk = (path: string, value: unknown, depth: number) => {
-    if (found.length >= most) return
-    const inner = typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.entries(value) : []
-    if (inner.length === 0 || depth > 4) { if (value !== null && value !== undefined && (inner.length > 0 || JSON.stringify(value) !== '{}')) found.push({ path, value }); return }
-    for (const [key, one] of inner) walk(childPath(path, key), one, depth + 1)
-  }
-  walk('.', input, 0)
-  walk('$context', context, 0)
-  return found
-}
+export const partOf = (value: unknown, key: string | number): unknown => (typeof value === 'object' && value !== null ? (value as Record<string, unknown>)[key] : undefined)
 
 /** Formats a value and truncates it for display. */
 export function brief(value: unknown, most = 40): string {

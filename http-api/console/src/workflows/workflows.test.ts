@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { check } from '../workflow/check'
-import { known, sampleAt } from '../workflow/sample'
+import { sampleAt } from '../workflow/sample'
 import { read } from '../workflow/tree'
 import { describeSchedule } from './schedule'
 import { initialValue, shape } from './schema'
@@ -35,5 +35,5 @@ it('finds the values that a step saw in a history', () => {
   ]
   expect(sampleAt(events, ['do', 0, 'look'], null)).toMatchObject({ input: { total: 7 }, context: null })
   // A step that has moved since, and one that is new.
-  for (const path of [['do', 4, 'ask'], ['do', 1, 'fresh']]) expect(known(sampleAt(events, path, ['do', 0, 'look'])!)).toEqual([{ path: '.["is-good"]', value: true }, { path: '$context.owner', value: 'Ann' }])
+  for (const path of [['do', 4, 'ask'], ['do', 1, 'fresh']]) expect(sampleAt(events, path, ['do', 0, 'look'])).toMatchObject({ input: { 'is-good': true }, context: { owner: 'Ann' } })
 })

@@ -1,4 +1,5 @@
 package io.signalbox.http.rest.access;
+import io.signalbox.http.rest.reference.ReferenceChecker;
 
 import static io.signalbox.protocol.support.concurrent.Blocking.join;
 
@@ -30,7 +31,7 @@ import java.util.TreeSet;
 
 /** The routes that show a caller its identity, its permissions and who has read its content. */
 public record CurrentCallerRoutes(
-    ModuleClients modules, AuditArchive archive, CopyFreeze copyFreeze) {
+    ModuleClients modules, ReferenceChecker references, AuditArchive archive, CopyFreeze copyFreeze) {
   public List<HttpEndpoint> endpoints() {
     return List.of(
         HttpEndpoint.get("/v1/me", this::me).anyAuthenticated(OwnerRule.HANDLER),
@@ -79,6 +80,7 @@ public record CurrentCallerRoutes(
       CatalogSearch search = new CatalogSearch(modules, call.tenant());
       roles.addAll(List.of(Role.ADMIN, Role.APPROVER));
       roles.addAll(search.names("role", _ -> true));
+      roles.addAll(references.listRolesInUse(call));
       caller.membership().teams().forEach(it -> roles.add("team:" + it));
       channels.addAll(search.names("channel", _ -> true));
     }

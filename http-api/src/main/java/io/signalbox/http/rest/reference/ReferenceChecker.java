@@ -255,6 +255,21 @@ public record ReferenceChecker(
     return new ReferenceGraph(visible, versions);
   }
 
+  /**
+   * Lists the roles that are in use, whether or not they are defined: those that keys hold, and
+   * those that the definitions which the caller can see name. The roles of teams are left out.
+   */
+  public List<String> listRolesInUse(ApiCall call) {
+    return withKeys(call, loadVisible(call))
+        .uses()
+        .map(ReferenceGraph.Use::reference)
+        .filter(it -> it.target().kind().equals(ResourceId.ROLE) && !it.isPattern())
+        .map(it -> it.target().name())
+        .filter(it -> !it.contains(":") && !it.equals(Role.RESTRICTED))
+        .distinct()
+        .toList();
+  }
+
   private ReferenceGraph loadCatalog(ApiCall call) {
     return Blocking.await(modules.catalog().references(call.tenant()));
   }

@@ -1,0 +1,181 @@
+import { isMap } from 'yaml'
+import {
+  hasRun, latestOf, positionalOrigins, stateAt, transformsInput, type DataFlow, type Origin, type State,
+} from './dataFlow'
+import { soleRead, type FieldRead } from './fieldReads'
+import { isStructured } from './scalar'
+import { sharing, type Site } from './sites'
+import { every, same, value, type Block } from './tree'
+
+/** The key of `$context` under which later steps read a step's result or its approved arguments. */
+export interface NamedValue {
+  block: Block
+  holds: 'result' | 'approved'
+  key: string
+  /** Whether the step exports it already. */
+  isSaved: boolean
+}
+
+export const WORKFLOW_INPUT = '$workflow.input'
+
+/** Returns the key that the editor prefers for a step with this name. */
+export const keyFor = (name: string, holds: NamedValue['holds']) =>
+  name.replace(/\W+(\w?)/g, (_, letter: string) => letter.toUpperCase()).replace(/^(?=\d|$)/, 'step') +
+  (holds === 'approved' ? 'Approved' : '')
+
+/** Lists the reads of one key of `$context`. */
+export const readsOfKey = ({ sites }: DataFlow, key: string): { site: Site; read: FieldRead }[] =>
+  sites.flatMap((site) => site.reads.filter((it) => it.root === '$context' && it.keys[0] === key).map((read) => ({ site, read })))
+
+/** Lists the keys of `$context` that a workflow reads or sets. */
+export const usedKeys = ({ sites, exports }: DataFlow) =>
+  new Set([
+    ...[...exports.values()].flatMap(({ entries }) => entries.map(({ key }) => key)),
+    ...sites.flatMap(({ reads }) => reads.filter(({ root }) => root === '$context').map(({ keys }) => String(keys[0]))),
+  ])
+
+const cache = new WeakMap<DataFlow, NamedValue[]>()
+
+/** Lists the values that have a name or can get one. A key that the workflow uses otherwise is never given to a step. */
+export function namedValues(flow: DataFlow): NamedValue[] {
+  if (!cache.has(flow)) cache.set(flow, nameValues(flow))
+  return cache.get(flow)!
+}
+
+function nameValues(flow: DataFlow): NamedValue[] {
+  const taken = usedKeys(flow)
+  const isShared = sharing(flow.workflow)
+  const isOpen = acceptsKeys(flow) && [...flow.exports.keys()].every((block) => !block.anchor && !isShared(block.body))
+  return [...every(flow.workflow.main)].flatMap((block) => {
+    const { output, loops } = flow.steps.get(block)!
+    // The items of a map run at the same time and share one context, so each would overwrite the others' values.
+    if (loops.some(({ kind }) => kind === 'call')) return []
+    const hasResult = output.value.length === 1 && output.value[0]!.block === block && output.value[0]!.part === 'output'
+    const kinds = [...(hasResult ? (['result'] as const) : []), ...(approvedArguments(flow, block).length > 0 ? (['approved'] as const) : [])]
+    return kinds.flatMap((holds): NamedValue[] => {
+      const saved = flow.exports.get(block)?.entries.find((it) => it.holds === holds && isOwnKey(flow, block, it.key))
+      if (saved) return [{ block, holds, key: saved.key, isSaved: true }]
+      if (!isOpen || block.anchor || isShared(block.body)) return []
+      const key = freeKey(keyFor(block.name, holds), taken)
+      taken.add(key)
+      return [{ block, holds, key, isSaved: false }]
+    })
+  })
+}
+
+export function freeKey(wanted: string, taken: Set<string>): string {
+  let key = wanted
+  for (let i = 2; taken.has(key); i++) key = `${wanted}${i}`
+  return key
+}
+
+/** A key is a step's own if no other step sets it, and no read can get it from an export that has replaced it. */
+function isOwnKey(flow: DataFlow, block: Block, key: string): boolean {
+  const isSetElsewhere = [...flow.exports].some(([other, { entries }]) => other !== block && entries.some((it) => it.key === key && it.holds !== 'kept'))
+  return !isSetElsewhere && readsOfKey(flow, key).every(({ site }) => !replacers(stateAt(flow, site), block, key).length)
+}
+
+/** Lists the steps whose exports can replace the key of a step before a point is reached. */
+export const replacers = (state: State, block: Block, key: string): Block[] =>
+  latestOf(state, key).flatMap((it) => (it.block && it.block !== block ? [it.block] : []))
+
+/** A further key is harmless only if the context is always an object, and nothing reads or validates it as a whole. */
+function acceptsKeys({ workflow, sites, exports, steps }: DataFlow): boolean {
+  const readsWhole = ({ block, keys, reads }: Site) => {
+    const merged = keys[0] === 'export' && exports.get(block!)?.merges ? 1 : 0
+    const whole = reads.filter((it) => it.root === '$context' && typeof it.keys[0] !== 'string')
+    return whole.length > (exports.get(block!)?.isKnown ? 0 : merged)
+  }
+  const exportsObject = (block: Block) =>
+    exports.get(block)!.isObject ||
+    (/^(\$\{)?\s*\.\s*\}?$/.test(exports.get(block)!.text) && steps.get(block)!.output.value.every(({ schema }) => schema.type === 'object'))
+  return (
+    !sites.some(readsWhole) &&
+    [...exports.keys()].every(exportsObject) &&
+    ![...steps.keys()].some(({ task }) => task?.hasIn(['export', 'schema'])) &&
+    !usesContextElsewhere({ workflow })
+  )
+}
+
+/** Returns whether a function or an extension, which the diagram does not show, reads or sets the context. */
+export const usesContextElsewhere = ({ workflow }: Pick<DataFlow, 'workflow'>) =>
+  /\$context|"export":/.test(JSON.stringify(workflow.document.get('use') ?? null))
+
+const toolAsks = ({ catalog }: DataFlow, { task }: Block) =>
+  ['always', 'conditional'].includes(catalog.tools.find(({ name }) => name === value(task, 'with', 'tool'))?.approvalNeed?.when ?? '')
+
+/** Lists the arguments of a call that an approver can change. Those whom a tool or a policy asks can change all. */
+export function editableArguments(flow: DataFlow, block: Block): string[] {
+  const given = value(block.task, 'with', 'arguments')
+  const listed = [value(block.task, 'with', 'approval', 'editable') ?? []].flat().map(String)
+  return [...new Set([...(toolAsks(flow, block) && isStructured(given) ? Object.keys(given) : []), ...listed])]
+}
+
+/** Lists the arguments of a call that people approve, because the step, its tool or a policy asks them. */
+export function approvedArguments(flow: DataFlow, block: Block): string[] {
+  const { task } = block
+  if (value(task, 'call') !== 'tool' || !(task!.hasIn(['with', 'approval']) || toolAsks(flow, block))) return []
+  if (!isMap(task!.getIn(['with', 'arguments'], true))) return []
+  const given = value(task, 'with', 'arguments') as Record<string, unknown>
+  // The export evaluates an argument again, so it must give the same value and hold no secret.
+  const isRepeatable = (name: string) => !/\$\{[^]*(\bnow\b|\$secrets|\$authorization)/.test(JSON.stringify(given[name] ?? null))
+  return [...new Set([...Object.keys(given), ...editableArguments(flow, block)])].filter(isRepeatable)
+}
+
+/** A field of a value, whichever way it is read. */
+export interface Address {
+  block: Block | null
+  holds: NamedValue['holds']
+  keys: FieldRead['keys']
+}
+
+/** Returns the field that a read refers to, if that is certain. */
+export function addressOf(flow: DataFlow, site: Site, read: FieldRead): Address | null {
+  if (read.root === WORKFLOW_INPUT) return { block: null, holds: 'result', keys: read.keys }
+  const named = read.root === '$context' && namedValues(flow).find(({ key }) => key === read.keys[0])
+  if (named) return { block: named.block, holds: named.holds, keys: read.keys.slice(1) }
+  const origin = soleOutput(flow, positionalOrigins(flow, site, read) ?? [])
+  return origin && { block: origin.block, holds: 'result', keys: read.keys }
+}
+
+/** Returns the only origin, if it is the workflow's input or the final value of a step in the same round. */
+export function soleOutput(flow: DataFlow, [origin, ...others]: Origin[]): Origin | null {
+  const isPlain = origin?.part === 'output' && !origin.via && others.length === 0
+  return isPlain && !(origin === flow.start && transformsInput(flow.workflow)) ? origin : null
+}
+
+/** A value that an approver can change, and the value that later steps should read in its place. */
+export interface Replacement {
+  source: Address
+  by: Address & { block: Block }
+  /** Whether the approval is on every path to the point. */
+  isCertain: boolean
+}
+
+/** Lists the values that an approver may have changed before a point is reached. */
+export function replacementsAt(flow: DataFlow, state: State): Replacement[] {
+  return flow.sites.flatMap((site) => {
+    const { block, keys } = site
+    const read = keys[0] === 'with' && soleRead(site.text)
+    if (!block || !read || !latestOf(state, block).some((it) => it.block && !it.via)) return []
+    const by = editableAs(flow, block, keys)
+    const source = by && addressOf(flow, site, read)
+    return source ? [{ source, by: { ...by, block }, isCertain: hasRun(state, block) }] : []
+  })
+}
+
+/** Returns where later steps find a field of a step that its approver can edit. */
+function editableAs(flow: DataFlow, block: Block, [, section, ...keys]: Site['keys']): Omit<Address, 'block'> | null {
+  const get = (...field: string[]) => value(block.task, 'with', ...field)
+  const name = String(keys[0])
+  if (section === 'arguments' && value(block.task, 'call') === 'tool' && keys.length > 0) {
+    return editableArguments(flow, block).includes(name) ? { holds: 'approved', keys } : null
+  }
+  if (section !== 'data' || value(block.task, 'call') !== 'approval') return null
+  const isFixed = get('schema') !== undefined && (!get('schema', 'properties', name) || get('schema', 'properties', name, 'readOnly'))
+  return isFixed ? null : { holds: 'result', keys: ['data', ...keys] }
+}
+
+/** Returns whether a field is another one or a part of it. */
+export const isWithin = (inner: Address, outer: Address) =>
+  inner.block === outer.block && inner.holds === outer.holds && same(inner.keys.slice(0, outer.keys.length), outer.keys)
