@@ -53,8 +53,10 @@ export const apologyJourneys = {
       await page.getByRole('menu').waitFor({ state: 'hidden' })
     }
     async function tick(label, option) {
-      await page.getByRole('combobox', { name: label }).fill(option.slice(0, -2))
-      await page.getByRole('option', { name: option, exact: true }).click()
+      await page.getByRole('combobox', { name: label }).fill(option.slice(0, -1))
+      await page.getByRole('option', { name: option, exact: true }).waitFor()
+      await page.keyboard.press('ArrowDown')
+      await page.keyboard.press('Enter')
       await page.keyboard.press('Escape')
       await page.getByRole('button', { name: `Remove ${option}`, exact: true }).waitFor()
     }
@@ -121,8 +123,10 @@ export const apologyJourneys = {
     const run = new URL(page.url()).pathname.split('/').at(-1)
 
     const approver = await open('/approvals', shop.approver)
-    await approver.getByRole('link', { name: new RegExp(`${name}.refund`) }).first().click()
-    await user.press(approver, 'button', 'Edit arguments')
+    await approver
+      .getByRole('link', { name: new RegExp(`${name}.refund`) })
+      .first()
+      .click()
     await user.write(approver, 'Amount', '200')
     await user.press(approver, 'button', /^Approve(?! in advance)/)
     assert.equal((await env.ended(run)).status, 'completed')

@@ -25,8 +25,6 @@ import { agents, crews, runsOf, tools, versions } from './calls'
 import { saveDraft, type Version } from './draft'
 import { FindingList, Verdict } from './Findings'
 import css from './EditorPage.module.css'
-import { Form } from './Form'
-import { Refusal } from './Refusal'
 import { Handle, Slot } from './Slot'
 import { addNewStep, newStepName } from './steps'
 import { useTestRun } from './useTestRun'
@@ -34,6 +32,8 @@ import { useSample } from './useSample'
 import { useValidation } from './useValidation'
 
 const DeleteWorkflow = lazy(async () => ({ default: (await import('../workflows/DeleteWorkflow')).DeleteWorkflow }))
+const Form = lazy(async () => ({ default: (await import('./Form')).Form }))
+const Refusal = lazy(async () => ({ default: (await import('./Refusal')).Refusal }))
 const InputsForm = lazy(async () => ({ default: (await import('./InputsForm')).InputsForm }))
 const TriggerForm = lazy(async () => ({ default: (await import('./TriggerForm')).TriggerForm }))
 const Merge = lazy(async () => ({ default: (await import('./Publish')).Merge }))
@@ -198,7 +198,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
           </div>
           <TabPanel id="step" className={css.panel!}>
             {problems}
-            {block ? <Form key={key(block.path)} workflow={good} block={block} sample={sample} catalog={catalog} onward={onward(good, block, rearrange)} edit={edit}
+            {block ? <Suspense fallback={<p className="quiet">Loading …</p>}><Form key={key(block.path)} workflow={good} block={block} sample={sample} catalog={catalog} onward={onward(good, block, rearrange)} edit={edit}
               rename={(name) => { if (edit(`Renamed ${heading(block.name)}`, renameStep(block.path, name, catalog))) setSelected(key([...block.path.slice(0, -1), name])) }}
               remove={() => {
                 const [index, { blocks }] = [block.path.at(-2) as number, listAt(good, block.path.slice(0, -2))!]
@@ -207,7 +207,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
                   setSelected(next ?? '')
                   focus(next)
                 })
-              }} />
+              }} /></Suspense>
               : <p className="quiet">Select a step to edit it. Use a plus button on the line to add a step there.</p>}
           </TabPanel>
           <TabPanel id="inputs" className={css.panel!}>{problems}<Suspense fallback={<p className="quiet">Loading …</p>}><InputsForm workflow={good} edit={edit} /></Suspense></TabPanel>
@@ -223,6 +223,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
         </Tabs>
       </div>
       <Suspense>
+        {refused && <Refusal {...refused} close={() => setRefused(null)} />}
         {dialog === 'publish' && (
           <Publish base={base} newest={newest} text={text} underWay={underWay} close={() => setDialog(null)}
             published={(version) => {
@@ -235,7 +236,6 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
           <Merge namespace={namespace} name={name} base={base} newest={newest} text={text} close={() => setDialog(null)} merged={(text, by) => replace(`Merged with version ${by.version}`, text, by)} />
         )}
       </Suspense>
-      {refused && <Refusal {...refused} close={() => setRefused(null)} />}
       <p role="status" className={css.said}>{said.words && <span key={said.at}>{said.words}</span>}</p>
     </Page>
   )

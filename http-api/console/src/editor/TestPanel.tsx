@@ -99,7 +99,7 @@ function MockEditor({ asked, flow, given, give }: { asked: Asked; flow: DataFlow
       {asked.wants === 'decision' && given.decision === 'approve' && <TestValue label={`Edits at “${step}”`} empty="The approver cannot change any value." fields={block ? editableFields(flow, block) : []} value={given.data} change={(data) => give({ data: Object.keys(data ?? {}).length > 0 ? (data as StandIn['data']) : undefined })} />}
       {asked.wants === 'events' && <Json label={`Events for “${step}”`} hint='For example, [{"type": "order.paid", "data": {}}]' value={given.events} change={(events) => give({ events: events === undefined ? undefined : ([events].flat() as StandIn['events']) })} />}
       {asked.wants === 'result' && <>
-        {given.status === undefined ? <TestValue label={`Result of “${step}”`} empty="No step reads a field of this result. Run the test again to continue." fields={block ? readFields(flow, block) : []} value={given.result} change={(result) => give({ result })} />
+        {given.status === undefined ? <TestValue label={`Result of “${step}”`} empty="No step reads a field of this result, so it can stay empty." fields={block ? readFields(flow, block) : []} value={given.result} change={(result) => give({ result })} />
           : <label className={form.field}><span>Error status of “{step}”</span><input type="number" required min={400} max={599} defaultValue={given.status} onChange={({ target }) => give({ status: Number(target.value) })} /></label>}
         <label className={form.check}><input type="checkbox" checked={given.status !== undefined} onChange={({ target }) => give({ status: target.checked ? 503 : undefined })} />Make “{step}” fail</label>
       </>}

@@ -34,10 +34,18 @@ export function TestValue({ label, empty, fields, value, change }: Props) {
           }
           const isTyped = schema.type || schema.enum || isStructured(field.value)
           const key = keys.join('.')
-          return isTyped ? <SchemaField key={key} {...field} schema={schema} root={schema} /> : <Untyped key={key} {...field} />
+          return isTyped ? (
+            <SchemaField key={key} {...field} schema={schema} root={schema} />
+          ) : (
+            <Untyped key={key} {...field} />
+          )
         })}
       <div>
-        <Button look="quiet" aria-label={`Edit as ${asJson ? 'fields' : 'JSON'}: ${label}`} onPress={() => setAsJson(!asJson)}>
+        <Button
+          look="quiet"
+          aria-label={`Edit as ${asJson ? 'fields' : 'JSON'}: ${label}`}
+          onPress={() => setAsJson(!asJson)}
+        >
           Edit as {asJson ? 'fields' : 'JSON'}
         </Button>
       </div>
@@ -50,7 +58,9 @@ function Untyped({ label, value, change }: Pick<Props, 'label' | 'value' | 'chan
   const [text, setText] = useState(String(value ?? ''))
   function type(next: string) {
     setText(next)
-    change(next === '' ? undefined : next === 'true' || next === 'false' ? next === 'true' : (parseNumber(next) ?? next))
+    change(
+      next === '' ? undefined : next === 'true' || next === 'false' ? next === 'true' : (parseNumber(next) ?? next),
+    )
   }
   return (
     <label className={form.field}>

@@ -29,7 +29,13 @@ export function ValueMenu({ label, values, insert }: Props) {
               {offered
                 .filter((it) => it.group === group)
                 .map((it) => (
-                  <MenuItem key={it.path} id={it.path} textValue={it.name} aria-label={labelOf(it)} className={slot.item!}>
+                  <MenuItem
+                    key={it.path}
+                    id={it.path}
+                    textValue={it.name}
+                    aria-label={labelOf(it)}
+                    className={slot.item!}
+                  >
                     <span className={css.known}>
                       <b>{it.name}</b>
                       {it.detail && <Text slot="description">{it.detail}</Text>}

@@ -9,7 +9,9 @@ export interface FieldNames {
 /** Names these values. Values that would have the same name keep their paths, so that a name is never ambiguous. */
 export function fieldNames(values: Pick<Suggestion, 'path' | 'alias' | 'group' | 'name'>[]): FieldNames {
   const labels = values.map(labelOf)
-  const names = labels.map((label, i) => `‹${labels.indexOf(label) === labels.lastIndexOf(label) ? label : values[i]!.path}›`)
+  const names = labels.map(
+    (label, i) => `‹${labels.indexOf(label) === labels.lastIndexOf(label) ? label : values[i]!.path}›`,
+  )
   const nameOf = (path: string) => names[values.findIndex((it) => it.path === path || it.alias === path)]
   return {
     show: (source) => source.replace(/\$\{ (\S+) \}/g, (whole, path: string) => nameOf(path) ?? whole),

@@ -44,7 +44,10 @@ export function editableFields(flow: DataFlow, block: Block): TestField[] {
     return Object.entries(declared).flatMap(([name, schema]) => (schema.readOnly ? [] : [{ keys: [name], schema }]))
   }
   const parameters = (flow.catalog.tools.find(({ name }) => name === get('tool'))?.parameters ?? UNKNOWN) as Schema
-  return editableArguments(flow, block).map((name) => ({ keys: [name], schema: parameters.properties?.[name] ?? UNKNOWN }))
+  return editableArguments(flow, block).map((name) => ({
+    keys: [name],
+    schema: parameters.properties?.[name] ?? UNKNOWN,
+  }))
 }
 
 /** Returns a copy of a value with one field set, or removed if it is undefined. */

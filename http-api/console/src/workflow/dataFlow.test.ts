@@ -6,6 +6,7 @@ import { dataFlow } from './dataFlow'
 import { expressionsIn, rebase } from './fieldReads'
 import { fieldErrors, fieldWarnings } from './fieldWarnings'
 import type { Catalog } from './outputs'
+import { suggestions } from './suggestions'
 import { apply } from './text'
 import { read } from './tree'
 
@@ -76,6 +77,18 @@ describe('the warnings', () => {
     const texts = [...TEMPLATES.map(({ text }) => text), ...files.map((file) => readFileSync(new URL(file, folder), 'utf8'))]
     expect(texts.flatMap(warnings)).toEqual([])
   })
+})
+
+it.each([
+  'a: { try: [{ b: { set: .x } }], do: [{ c: { set: "${ .x" } }] }',
+  'a: { set: {}, export: { as: "${ $context + { a: " } }',
+  'a: { call: tool, with: { arguments: [1], approval: 1 }, export: 1 }',
+  'a: { for: , do: [{ b: }, 7], then: a, export: { as: "" } }',
+  'a: &self { set: { x: *self } }',
+])('the half-written step %s is analysed without a crash', (step) => {
+  const flow = dataFlow(read(definition(step, 'z: { set: "${ $context.a.b }" }')), catalog)
+  expect([...flow.steps.keys()].flatMap((block) => suggestions(flow, block, 'input'))).toBeInstanceOf(Array)
+  expect([...fieldErrors(flow), ...fieldWarnings(flow)].every(({ path }) => path)).toBe(true)
 })
 
 it.each([

@@ -84,7 +84,9 @@ export function variablesOf({ kind, task }: Block): string[] {
 /** Follows the values through a workflow without running it. A value that cannot be predicted has an empty schema. */
 export function dataFlow(workflow: Workflow, catalog: Catalog): DataFlow {
   const blocks = [...every(workflow.main)]
-  const exports = new Map(blocks.flatMap((block) => [exportOf(workflow, block) ?? []].flat().map((it) => [block, it] as const)))
+  const exports = new Map(
+    blocks.flatMap((block) => [exportOf(workflow, block) ?? []].flat().map((it) => [block, it] as const)),
+  )
   const sites = sitesOf(workflow, exports)
   const keys = new Set([OTHER_KEYS, ...[...exports.values()].flatMap(({ entries }) => entries.map(({ key }) => key))])
   const start: Origin = { block: null, part: 'output', schema: inputSchema(workflow) }
@@ -114,13 +116,21 @@ export function dataFlow(workflow: Workflow, catalog: Catalog): DataFlow {
     return { ...state, latest }
   }
 
-  const afterAny = (state: State, some: Block[], via?: Block) => some.reduce((it, block) => afterStep(it, block, true, via), state)
+  const afterAny = (state: State, some: Block[], via?: Block) =>
+    some.reduce((it, block) => afterStep(it, block, true, via), state)
 
   /** Sends a state back to the start of a loop, and marks the values that the loop's steps have made. */
   function sendBack(to: Block | List, state: State, loop: Block, inside: Block[]) {
-    const age = (all: Origin[]) => union([], all.map((it) => (it.block && inside.includes(it.block) ? origin(it.block, it.part, it.schema, loop) : it)))
+    const age = (all: Origin[]) =>
+      union(
+        [],
+        all.map((it) => (it.block && inside.includes(it.block) ? origin(it.block, it.part, it.schema, loop) : it)),
+      )
     const before = returning.get(to) ?? UNREACHED
-    const now = join(before, { value: age(state.value), latest: new Map([...state.latest].map(([slot, all]) => [slot, age(all)])) })
+    const now = join(before, {
+      value: age(state.value),
+      latest: new Map([...state.latest].map(([slot, all]) => [slot, age(all)])),
+    })
     hasGrown ||= size(now) > size(before)
     returning.set(to, now)
   }
@@ -146,33 +156,52 @@ export function dataFlow(workflow: Workflow, catalog: Catalog): DataFlow {
 
   function followStep(block: Block, arriving: State, scope: Scope): State {
     const transform = (state: State, part: Origin['part'], ...field: string[]): State =>
-      block.task?.hasIn(field) ? { ...state, value: [origin(block, part, transformSchema(value(block.task, ...field)))] } : state
+      block.task?.hasIn(field)
+        ? { ...state, value: [origin(block, part, transformSchema(value(block.task, ...field)))] }
+        : state
     const received = { ...arriving, value: union(arriving.value, extra) }
     const input = transform(received, 'input', 'input', 'from')
     const { done, round = input, error = input, collected = [] } = followInside(block, input, scope)
     const schema = resultSchema(block, catalog)
-    const result = schema ? { ...done, value: [origin(block, block.task?.hasIn(['output', 'as']) ? 'result' : 'output', schema)] } : done
+    const result = schema
+      ? { ...done, value: [origin(block, block.task?.hasIn(['output', 'as']) ? 'result' : 'output', schema)] }
+      : done
     const output = transform(result, 'output', 'output', 'as')
     const unknown = [origin(block, 'other')]
     const { beside, loops } = scope
     steps.set(block, {
-      received: beside(received), input: beside(input), result: beside(result), output: beside(output),
-      round: beside(round), error: beside({ ...error, value: unknown }), loops, collected,
+      received: beside(received),
+      input: beside(input),
+      result: beside(result),
+      output: beside(output),
+      round: beside(round),
+      error: beside({ ...error, value: unknown }),
+      loops,
+      collected,
     })
     const after = afterStep(output, block)
     followList(listOf(block, 'compensate')?.blocks ?? [], { ...after, value: unknown }, scope)
     return after
   }
 
-  function followInside(block: Block, input: State, scope: Scope): { done: State; round?: State; error?: State; collected?: Origin[][] } {
+  function followInside(
+    block: Block,
+    input: State,
+    scope: Scope,
+  ): { done: State; round?: State; error?: State; collected?: Origin[][] } {
     const follow = (list: Block[], state: State, inner = scope) => join(...followList(list, state, inner))
     const inLoop = { ...scope, loops: [...scope.loops, block] }
     const parallelTo = (others: Block[]) => (state: State) => afterAny(scope.beside(state), within(others), block)
-    const [each, attempt, handler, branches] = (['each', 'try', 'catch', 'branches'] as const).map((role) => listOf(block, role))
+    const [each, attempt, handler, branches] = (['each', 'try', 'catch', 'branches'] as const).map((role) =>
+      listOf(block, role),
+    )
     if (branches) {
-      const ends = branches.blocks.map((branch) => follow([branch], input, { ...scope, beside: parallelTo(branches.blocks.filter((it) => it !== branch)) }))
+      const ends = branches.blocks.map((branch) =>
+        follow([branch], input, { ...scope, beside: parallelTo(branches.blocks.filter((it) => it !== branch)) }),
+      )
       const inside = within(branches.blocks)
-      const done = value(block.task, 'fork', 'compete') === true ? afterAny(input, inside) : joinAll(input, ends, inside)
+      const done =
+        value(block.task, 'fork', 'compete') === true ? afterAny(input, inside) : joinAll(input, ends, inside)
       return { done, collected: ends.map((it) => it.value) }
     }
     if (each && block.kind === 'call') {
@@ -196,12 +225,15 @@ export function dataFlow(workflow: Workflow, catalog: Catalog): DataFlow {
   }
 
   const first: State = { value: [start], latest: new Map([...keys].map((key) => [key, [NOTHING]])) }
+  const outermost: Scope = { loops: [], beside: (state) => state }
   let end: State
   let passes = 0
   do {
     hasGrown = false
-    end = join(...followList(workflow.main?.blocks ?? [], first, { loops: [], beside: (state) => state }))
+    end = join(...followList(workflow.main?.blocks ?? [], first, outermost))
   } while (hasGrown && ++passes < MAX_PASSES)
+  // A half-written step can have lists that its type never runs.
+  for (const block of blocks) if (!steps.has(block)) followStep(block, UNREACHED, outermost)
   return { workflow, catalog, start, steps, end: join(end, ended), exports, sites }
 }
 
@@ -212,7 +244,8 @@ interface Scope {
 }
 
 const listOf = ({ lists }: Block, role: List['role']) => lists.find((list) => list.role === role)
-const within = (blocks: Block[]): Block[] => blocks.flatMap((block) => [block, ...block.lists.flatMap((list) => within(list.blocks))])
+const within = (blocks: Block[]): Block[] =>
+  blocks.flatMap((block) => [block, ...block.lists.flatMap((list) => within(list.blocks))])
 const union = (a: Origin[], b: Origin[]) => (a === b ? a : [...new Set([...a, ...b])])
 const size = ({ value: all, latest }: State) => [...latest.values()].reduce((sum, it) => sum + it.length, all.length)
 
@@ -220,15 +253,27 @@ const size = ({ value: all, latest }: State) => [...latest.values()].reduce((sum
 function join(a: State, b: State): State {
   if (!isReached(a) || !isReached(b)) return isReached(a) ? a : b
   const slots = new Set([...a.latest.keys(), ...b.latest.keys()])
-  return { value: union(a.value, b.value), latest: new Map([...slots].map((slot) => [slot, union(latestOf(a, slot), latestOf(b, slot))])) }
+  return {
+    value: union(a.value, b.value),
+    latest: new Map([...slots].map((slot) => [slot, union(latestOf(a, slot), latestOf(b, slot))])),
+  }
 }
 
 /** Joins parallel branches, which all run. An older origin survives only if it survives each of them. */
 function joinAll(input: State, ends: State[], inside: Block[]): State {
   if (!ends.every(isReached)) return UNREACHED
-  const survives = (slot: Block | string, it: Origin) => (!it.via && inside.includes(it.block!)) || ends.every((end) => latestOf(end, slot).includes(it))
+  const survives = (slot: Block | string, it: Origin) =>
+    (!it.via && inside.includes(it.block!)) || ends.every((end) => latestOf(end, slot).includes(it))
   const { latest } = ends.reduce(join, input)
-  return { ...input, latest: new Map([...latest].map(([slot, all]) => [slot, all.filter((it) => survives(slot, it) || (it.via && inside.includes(it.via)))])) }
+  return {
+    ...input,
+    latest: new Map(
+      [...latest].map(([slot, all]) => [
+        slot,
+        all.filter((it) => survives(slot, it) || (it.via && inside.includes(it.via))),
+      ]),
+    ),
+  }
 }
 
 /** A string in `input.from` or `output.as` is an expression even without `${ }`. */

@@ -114,7 +114,9 @@ export function removeEntry(workflow: Workflow, block: Block, key: string): Chan
   const at = pairs.findIndex(({ from }) => from === old.from)
   if (pairs.length > 1) return at > 0 ? without(pairs[at - 1]!.to, old.to) : without(old.from, pairs[1]!.from)
   if (index === 0) return []
-  return merges && terms.length === 2 ? clear(workflow, block.path, AS) : without(terms[index - 1]!.to, terms[index]!.to)
+  return merges && terms.length === 2
+    ? clear(workflow, block.path, AS)
+    : without(terms[index - 1]!.to, terms[index]!.to)
 }
 
 /** Returns the jq for some arguments as a call has sent them: the approver's if they were edited, or else its own. */
@@ -137,7 +139,9 @@ function templateJq(template: unknown): string {
   const text = rebase(template, expressionsIn(template), ({ root }) => (root === '.' ? '$input' : undefined))
   const expressions = expressionsIn(text)
   const parts = expressions.map(({ from, to }) => inParentheses(text.slice(from, to)))
-  const between = [...expressions, null].map((next, i) => text.slice((expressions[i - 1]?.to ?? -1) + 1, next ? next.from - 2 : undefined))
+  const between = [...expressions, null].map((next, i) =>
+    text.slice((expressions[i - 1]?.to ?? -1) + 1, next ? next.from - 2 : undefined),
+  )
   if (parts.length === 1 && between.join('').trim() === '') return parts[0]!.replace(/^\((\$[\w.]+)\)$/, '$1')
   return `"${between.map((literal, i) => JSON.stringify(literal).slice(1, -1) + (parts[i] ? `\\${parts[i]}` : '')).join('')}"`
 }

@@ -102,7 +102,8 @@ function scan(text: string, from: number, startsAtInput: boolean, reads: FieldRe
   let previous: 'value' | 'function' | 'operator' | 'entry' = isObject ? 'entry' : 'operator'
   let isBinding = false
   let at = from
-  const readImplicitly = () => atInput && reads.push({ root: '.', keys: [], from: at, to: at, end: at, isImplicit: true })
+  const readImplicitly = () =>
+    atInput && reads.push({ root: '.', keys: [], from: at, to: at, end: at, isImplicit: true })
   const isShorthand = () => previous === 'entry' && !/^\s*:/.test(text.slice(at))
   if (depth > MAX_DEPTH) {
     readImplicitly()
@@ -179,7 +180,15 @@ function readPath(text: string, from: number): FieldRead {
   const rest = text.slice(end, end + 200)
   const constant = COMPARISON.exec(rest)?.[1]
   const comparedWith = constant?.startsWith('"') ? constant.slice(1, -1) : constant === 'true'
-  return { root: variable ?? '.', keys, from, to, end, isTolerant: TOLERANT.test(rest), ...(constant && { comparedWith }) }
+  return {
+    root: variable ?? '.',
+    keys,
+    from,
+    to,
+    end,
+    isTolerant: TOLERANT.test(rest),
+    ...(constant && { comparedWith }),
+  }
 }
 
 function match(pattern: RegExp, text: string, at: number): RegExpExecArray | null {

@@ -1,10 +1,17 @@
 import type { Schema } from '../workflows/schema'
 import type { Finding } from './check'
 import { declaredInput, hasRun, isReached, latestOf, positionalOrigins, stateAt, type DataFlow } from './dataFlow'
-import { approvedJq } from './exports'
 import type { FieldRead } from './fieldReads'
 import {
-  addressOf, isWithin, namedValues, readsOfKey, replacementsAt, usesContextElsewhere, WORKFLOW_INPUT,
+  addressOf,
+  approvedArguments,
+  approvedExport,
+  isWithin,
+  namedValues,
+  readsOfKey,
+  replacementsAt,
+  usesContextElsewhere,
+  WORKFLOW_INPUT,
 } from './namedValues'
 import { heading, joinWords } from './names'
 import { fieldSchema } from './outputs'
@@ -16,10 +23,15 @@ import type { Block } from './tree'
 const quote = ({ name }: Block) => `“${heading(name)}”`
 const finding = (block: Block, message: string): Finding => ({ message, at: block.nameAt, path: block.path })
 
-function checkReads(flow: DataFlow, check: (site: Site & { block: Block }, read: FieldRead) => string | null): Finding[] {
+function checkReads(
+  flow: DataFlow,
+  check: (site: Site & { block: Block }, read: FieldRead) => string | null,
+): Finding[] {
   const findings = flow.sites.flatMap(({ block, ...site }) =>
     block && isReached(stateAt(flow, { block, ...site }))
-      ? site.reads.flatMap((read) => check({ block, ...site }, read) ?? []).map((it) => finding(block, `${quote(block)} ${it}`))
+      ? site.reads
+          .flatMap((read) => check({ block, ...site }, read) ?? [])
+          .map((it) => finding(block, `${quote(block)} ${it}`))
       : [],
   )
   return findings.filter(({ message }, index) => findings.findIndex((it) => it.message === message) === index)
@@ -27,28 +39,50 @@ function checkReads(flow: DataFlow, check: (site: Site & { block: Block }, read:
 
 /** Finds the reads of `$context` that are certainly empty, and the exports that no longer match their arguments. */
 export function fieldErrors(flow: DataFlow): Finding[] {
-  const empty = checkReads(flow, (site, { root, keys: [key], isTolerant }) => {
+  const empty = checkReads(flow, (site, { root, keys: [key, field], isTolerant }) => {
     if (root !== '$context' || typeof key !== 'string' || isTolerant || usesContextElsewhere(flow)) return null
+    const named = namedValues(flow).find((it) => it.key === key)
+    if (
+      named?.holds === 'approved' &&
+      field !== undefined &&
+      !approvedArguments(flow, named.block).includes(String(field))
+    ) {
+      return `uses the argument “${field}” of ${quote(named.block)}, which that step does not provide. Choose another value.`
+    }
     const sets = (block: Block) => flow.exports.get(block)!.entries.some((it) => it.key === key && it.holds !== 'kept')
     const writers = latestOf(stateAt(flow, site), key).flatMap(({ block }) => block ?? [])
     if (writers.some((block) => sets(block) || !flow.exports.get(block)!.isKnown)) return null
     const source = [...flow.exports.keys()].find(sets)
+    // An author may rely on a missing key being null, as in `$context.items + [1]`.
+    const isWhole = (block: Block) =>
+      flow.exports.get(block)!.entries.some((it) => it.key === key && it.holds === 'result')
+    if (field === undefined && !(source && isWhole(source))) return null
     if (!source) return `reads $context.${key}, which no step provides. Choose another value.`
     const hasLost = writers[0] && hasRun(stateAt(flow, site), source)
     return `uses a value from ${quote(source)}, ${hasLost ? `which the export of ${quote(writers[0]!)} discards` : 'which does not run before it'}.`
   })
   const stale = namedValues(flow).flatMap(({ block, holds, key, isSaved }): Finding[] => {
-    const names = [...new Set(readsOfKey(flow, key).flatMap(({ read }) => read.keys.slice(1, 2).map(String)))]
     if (holds !== 'approved' || !isSaved || readsOfKey(flow, key).length === 0) return []
-    if (flow.exports.get(block)!.entries.some(({ jq }) => jq === approvedJq(block, names))) return []
-    return [{ ...finding(block, `The export of ${quote(block)} does not match its arguments. Select this message to update it.`), isRepairable: true }]
+    if (flow.exports.get(block)!.entries.some(({ jq }) => jq === approvedExport(flow, block, key))) return []
+    return [
+      {
+        ...finding(
+          block,
+          `The export of ${quote(block)} does not match its arguments. Select this message to update it.`,
+        ),
+        isRepairable: true,
+      },
+    ]
   })
   return [...empty, ...stale]
 }
 
 /** Warns about reads of a field that does not exist, of a step that may not have run, and of a value before its edit. */
 export const fieldWarnings = (flow: DataFlow): Finding[] =>
-  checkReads(flow, (site, read) => describeStale(flow, site, read) ?? (read.isTolerant ? null : describeMistake(flow, site, read)))
+  checkReads(
+    flow,
+    (site, read) => describeStale(flow, site, read) ?? (read.isTolerant ? null : describeMistake(flow, site, read)),
+  )
 
 function describeStale(flow: DataFlow, site: Site, read: FieldRead): string | null {
   const address = addressOf(flow, site, read)
@@ -69,10 +103,13 @@ function describeMistake(flow: DataFlow, site: Site, read: FieldRead): string | 
     return `uses a value from ${quote(named.block)}, which does not always run before it. The value can be empty.`
   }
   const origins: Source[] =
-    read.root === WORKFLOW_INPUT ? [{ block: null, schema: declaredInput(flow.workflow) }]
-    : named && named.holds === 'result' ? flow.steps.get(named.block)!.output.value
-    : read.root === '.' && site.isWritable ? positionalOrigins(flow, site, read)!
-    : []
+    read.root === WORKFLOW_INPUT
+      ? [{ block: null, schema: declaredInput(flow.workflow) }]
+      : named && named.holds === 'result'
+        ? flow.steps.get(named.block)!.output.value
+        : read.root === '.' && site.isWritable
+          ? positionalOrigins(flow, site, read)!
+          : []
   const keys = read.keys.slice(named ? 1 : 0)
   if (origins.length === 0 || keys.length === 0) return null
   const path = read.keys.reduce<string>(childPath, read.root)
@@ -87,7 +124,10 @@ function describeMistake(flow: DataFlow, site: Site, read: FieldRead): string | 
 function describeAbsence({ block, schema }: Source, keys: FieldRead['keys']): string {
   const subject = block ? `the output of ${quote(block)}` : 'the workflow’s input'
   if (schema.type === 'array') return `but ${subject} is a list. Its first item is .[0].`
-  const fields = Object.entries(schema.properties ?? {}).filter(([, field]) => !field?.optional).map(([name]) => `.${name}`)
-  const offered = fields.length > 0 && !fields.includes(`.${keys[0]}`) ? ` It has ${fields.slice(0, 8).join(', ')}.` : ''
+  const fields = Object.entries(schema.properties ?? {})
+    .filter(([, field]) => !field?.optional)
+    .map(([name]) => `.${name}`)
+  const offered =
+    fields.length > 0 && !fields.includes(`.${keys[0]}`) ? ` It has ${fields.slice(0, 8).join(', ')}.` : ''
   return `but ${subject} has no such field.${offered}`
 }

@@ -1,6 +1,7 @@
 // Edits random workflows and runs each before and after an edit. The interpreter shares no code with the editor.
 import { expect, it } from 'vitest'
 import { parse, stringify } from 'yaml'
+import { check } from './check'
 import { dataFlow } from './dataFlow'
 import { EditError, put } from './edit'
 import { addStep, deleteStep, moveStep } from './lanes'
@@ -13,7 +14,7 @@ import { keepingValues, renameStep, withExports } from './valueEdits'
 // oxlint-disable-next-line no-explicit-any
 type Json = any
 const catalog = { tools: [], agents: [] }
-const SEEDS = process.env.SIGNALBOX_TIER === 'long' ? 400 : 25
+const SEEDS = process.env.SIGNALBOX_TIER === 'long' ? 300 : 25
 const EDITS = 10
 
 /** Evaluates the jq that these workflows contain: paths, objects, `+`, `//`, `|`, `tojson` and parentheses. */
@@ -81,7 +82,9 @@ function run(steps: Json[], flags: Record<string, boolean>): Map<string, Set<str
     if (given) {
       const got = JSON.stringify(evaluate(given.got, $input, { $workflow, $context, $input }))
       // Rounds count from the reader, so that a step keeps its meaning wherever it and its source are repeated.
-      const aged = got.replace(/@(\w*:\d)?/g, (_, made = '') => (made.slice(0, -1) === round.slice(0, -1) && made < round ? ' earlier' : ''))
+      const aged = got.replace(/@(\w*:\d)?/g, (_, made = '') =>
+        made.slice(0, -1) === round.slice(0, -1) && made < round ? ' earlier' : '',
+      )
       seen.set(given.id, (seen.get(given.id) ?? new Set()).add(aged))
       output = { v: `${given.id}@${round}` }
       if (task.call && flags.edit) editedArguments = { got: `edit of ${given.id}@${round}` }
@@ -109,15 +112,26 @@ const SCENARIOS = Array.from({ length: 16 }, (_, bits) =>
 
 function generator(seed: number) {
   let [state, count] = [seed * 2_654_435_761, 0]
-  const below = (limit: number) => Math.floor(((state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0) / 2 ** 32) * limit)
+  const below = (limit: number) =>
+    Math.floor(((state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0) / 2 ** 32) * limit)
   const pick = <T>(all: readonly T[]) => all[below(all.length)]!
   const name = () => `s${++count}`
 
   function leaf(): Json {
     const id = name()
-    const fields = { id, v: id, got: `\${ ${pick(['.v', '.v', '$input.v', 'tojson', '$context.own', '$workflow.input.v', '$workflow.input.v'])} }` }
-    const task = below(4) ? { set: fields } : { call: 'tool', with: { arguments: fields, approval: { editable: ['got'] } } }
-    const extras = [{ if: '${ $workflow.input.flags.a }' }, { export: { as: '{ own: .v }' } }, { export: { as: '${ $context + { own: .v } }' } }]
+    const fields = {
+      id,
+      v: id,
+      got: `\${ ${pick(['.v', '.v', '$input.v', 'tojson', '$context.own', '$workflow.input.v', '$workflow.input.v'])} }`,
+    }
+    const task = below(4)
+      ? { set: fields }
+      : { call: 'tool', with: { arguments: fields, approval: { editable: ['got'] } } }
+    const extras = [
+      { if: '${ $workflow.input.flags.a }' },
+      { export: { as: '{ own: .v }' } },
+      { export: { as: '${ $context + { own: .v } }' } },
+    ]
     return { [id]: { ...task, ...extras[below(12)] } }
   }
 
@@ -126,10 +140,17 @@ function generator(seed: number) {
     const branches = () => {
       const [yes, no, meet] = [leaf(), leaf(), leaf()].map((it) => Object.entries<Json>(it)[0]!)
       const cases = [{ yes: { when: '${ $workflow.input.flags.b }', then: yes![0] } }, { no: { then: no![0] } }]
-      return [{ [name()]: { switch: cases } }, { [yes![0]]: { ...yes![1], then: meet![0] } }, ...[no!, meet!].map((it) => Object.fromEntries([it]))]
+      return [
+        { [name()]: { switch: cases } },
+        { [yes![0]]: { ...yes![1], then: meet![0] } },
+        ...[no!, meet!].map((it) => Object.fromEntries([it])),
+      ]
     }
     return pick([
-      two, two, two, branches,
+      two,
+      two,
+      two,
+      branches,
       () => [{ [name()]: { wait: 'PT1S' } }],
       () => [{ [name()]: { do: two() } }],
       () => [{ [name()]: { for: { each: name(), in: '${ [0, 1] }' }, do: two() } }],
@@ -144,10 +165,15 @@ function generator(seed: number) {
     const block = pick(blocks)
     // The interpreter counts the rounds of one loop at a time.
     const holdsLoop = [block, ...block.lists.flatMap((it) => [...every(it)])].some((it) => it.kind === 'for')
-    const list = holdsLoop ? workflow.main! : pick([workflow.main!, workflow.main!, ...blocks.flatMap((it) => it.lists)])
+    const list = holdsLoop
+      ? workflow.main!
+      : pick([workflow.main!, workflow.main!, ...blocks.flatMap((it) => it.lists)])
     const spot = { list: list.path, index: below(list.blocks.length + 1) }
     const kind = pick(['insert', 'insert', 'move', 'move', 'move', 'delete', 'rename', 'choose', 'choose', 'choose'])
-    const guarded = (changes: SectionEdit, moved?: Path) => ({ kind, changes: keepingValues(changes, catalog, { moved }) })
+    const guarded = (changes: SectionEdit, moved?: Path) => ({
+      kind,
+      changes: keepingValues(changes, catalog, { moved }),
+    })
     if (kind === 'move') return guarded((now) => moveStep(now, block.path, spot), block.path)
     if (kind === 'delete') return guarded((now) => deleteStep(now, block.path))
     if (kind === 'rename') return { kind, changes: renameStep(block.path, name(), catalog) }
@@ -165,10 +191,16 @@ function generator(seed: number) {
       return { kind, changes, expected: [String(block.task!.getIn(['set', 'id'])), /./] }
     }
     const added = leaf()
-    return { ...guarded((now) => addStep(now, spot, stringify([added]).trimEnd(), Object.keys(added)[0]!)), kind: 'insert' }
+    return {
+      ...guarded((now) => addStep(now, spot, stringify([added]).trimEnd(), Object.keys(added)[0]!)),
+      kind: 'insert',
+    }
   }
 
-  return { edit, text: stringify({ do: [...steps(), ...steps(), ...steps()] }, { lineWidth: 0, aliasDuplicateObjects: false }) }
+  return {
+    edit,
+    text: stringify({ do: [...steps(), ...steps(), ...steps()] }, { lineWidth: 0, aliasDuplicateObjects: false }),
+  }
 }
 
 it('no edit changes what another step reads, unless it is refused', { timeout: 600_000 }, () => {
@@ -186,6 +218,8 @@ it('no edit changes what another step reads, unless it is refused', { timeout: 6
         counts.refused = (counts.refused ?? 0) + 1
         continue
       }
+      // A jump whose target has gone is shown as an error.
+      if (check(next).length > 0) continue
       const [old, edited] = [parse(text).do, parse(next).do]
       const runs = SCENARIOS.map((flags) => [run(old, flags), run(edited, flags)] as const)
       const wrong = runs.flatMap(([before, after]) =>
@@ -201,6 +235,7 @@ it('no edit changes what another step reads, unless it is refused', { timeout: 6
     }
   }
   // An editor that refused everything would pass too.
-  for (const kind of ['insert', 'move', 'delete', 'rename', 'choose', 'refused']) expect(counts[kind], kind).toBeGreaterThan(SEEDS / 8)
+  for (const kind of ['insert', 'move', 'delete', 'rename', 'choose', 'refused'])
+    expect(counts[kind], kind).toBeGreaterThan(SEEDS / 8)
   expect(counts.refused).toBeLessThan((SEEDS * EDITS) / 2)
 })

@@ -1,7 +1,15 @@
-import { isMap } from 'yaml'
+import { isMap, isNode, visit } from 'yaml'
 import {
-  hasRun, latestOf, positionalOrigins, stateAt, transformsInput, type DataFlow, type Origin, type State,
+  hasRun,
+  latestOf,
+  positionalOrigins,
+  stateAt,
+  transformsInput,
+  type DataFlow,
+  type Origin,
+  type State,
 } from './dataFlow'
+import { approvedJq } from './exports'
 import { soleRead, type FieldRead } from './fieldReads'
 import { isStructured } from './scalar'
 import { sharing, type Site } from './sites'
@@ -17,6 +25,7 @@ export interface NamedValue {
 }
 
 export const WORKFLOW_INPUT = '$workflow.input'
+const MAX_EXACT_DIGITS = 15
 
 /** Returns the key that the editor prefers for a step with this name. */
 export const keyFor = (name: string, holds: NamedValue['holds']) =>
@@ -25,7 +34,9 @@ export const keyFor = (name: string, holds: NamedValue['holds']) =>
 
 /** Lists the reads of one key of `$context`. */
 export const readsOfKey = ({ sites }: DataFlow, key: string): { site: Site; read: FieldRead }[] =>
-  sites.flatMap((site) => site.reads.filter((it) => it.root === '$context' && it.keys[0] === key).map((read) => ({ site, read })))
+  sites.flatMap((site) =>
+    site.reads.filter((it) => it.root === '$context' && it.keys[0] === key).map((read) => ({ site, read })),
+  )
 
 /** Lists the keys of `$context` that a workflow reads or sets. */
 export const usedKeys = ({ sites, exports }: DataFlow) =>
@@ -50,8 +61,10 @@ function nameValues(flow: DataFlow): NamedValue[] {
     const { output, loops } = flow.steps.get(block)!
     // The items of a map run at the same time and share one context, so each would overwrite the others' values.
     if (loops.some(({ kind }) => kind === 'call')) return []
-    const hasResult = output.value.length === 1 && output.value[0]!.block === block && output.value[0]!.part === 'output'
-    const kinds = [...(hasResult ? (['result'] as const) : []), ...(approvedArguments(flow, block).length > 0 ? (['approved'] as const) : [])]
+    const hasResult =
+      output.value.length === 1 && output.value[0]!.block === block && output.value[0]!.part === 'output'
+    const hasArguments = savesArguments(flow, block) || approvedArguments(flow, block).length > 0
+    const kinds = (['result', 'approved'] as const).filter((holds) => (holds === 'result' ? hasResult : hasArguments))
     return kinds.flatMap((holds): NamedValue[] => {
       const saved = flow.exports.get(block)?.entries.find((it) => it.holds === holds && isOwnKey(flow, block, it.key))
       if (saved) return [{ block, holds, key: saved.key, isSaved: true }]
@@ -71,8 +84,12 @@ export function freeKey(wanted: string, taken: Set<string>): string {
 
 /** A key is a step's own if no other step sets it, and no read can get it from an export that has replaced it. */
 function isOwnKey(flow: DataFlow, block: Block, key: string): boolean {
-  const isSetElsewhere = [...flow.exports].some(([other, { entries }]) => other !== block && entries.some((it) => it.key === key && it.holds !== 'kept'))
-  return !isSetElsewhere && readsOfKey(flow, key).every(({ site }) => !replacers(stateAt(flow, site), block, key).length)
+  const isSetElsewhere = [...flow.exports].some(
+    ([other, { entries }]) => other !== block && entries.some((it) => it.key === key && it.holds !== 'kept'),
+  )
+  return (
+    !isSetElsewhere && readsOfKey(flow, key).every(({ site }) => !replacers(stateAt(flow, site), block, key).length)
+  )
 }
 
 /** Lists the steps whose exports can replace the key of a step before a point is reached. */
@@ -88,7 +105,8 @@ function acceptsKeys({ workflow, sites, exports, steps }: DataFlow): boolean {
   }
   const exportsObject = (block: Block) =>
     exports.get(block)!.isObject ||
-    (/^(\$\{)?\s*\.\s*\}?$/.test(exports.get(block)!.text) && steps.get(block)!.output.value.every(({ schema }) => schema.type === 'object'))
+    (/^(\$\{)?\s*\.\s*\}?$/.test(exports.get(block)!.text) &&
+      steps.get(block)!.output.value.every(({ schema }) => schema.type === 'object'))
   return (
     !sites.some(readsWhole) &&
     [...exports.keys()].every(exportsObject) &&
@@ -102,7 +120,9 @@ export const usesContextElsewhere = ({ workflow }: Pick<DataFlow, 'workflow'>) =
   /\$context|"export":/.test(JSON.stringify(workflow.document.get('use') ?? null))
 
 const toolAsks = ({ catalog }: DataFlow, { task }: Block) =>
-  ['always', 'conditional'].includes(catalog.tools.find(({ name }) => name === value(task, 'with', 'tool'))?.approvalNeed?.when ?? '')
+  ['always', 'conditional'].includes(
+    catalog.tools.find(({ name }) => name === value(task, 'with', 'tool'))?.approvalNeed?.when ?? '',
+  )
 
 /** Lists the arguments of a call that an approver can change. Those whom a tool or a policy asks can change all. */
 export function editableArguments(flow: DataFlow, block: Block): string[] {
@@ -114,12 +134,34 @@ export function editableArguments(flow: DataFlow, block: Block): string[] {
 /** Lists the arguments of a call that people approve, because the step, its tool or a policy asks them. */
 export function approvedArguments(flow: DataFlow, block: Block): string[] {
   const { task } = block
-  if (value(task, 'call') !== 'tool' || !(task!.hasIn(['with', 'approval']) || toolAsks(flow, block))) return []
-  if (!isMap(task!.getIn(['with', 'arguments'], true))) return []
-  const given = value(task, 'with', 'arguments') as Record<string, unknown>
-  // The export evaluates an argument again, so it must give the same value and hold no secret.
-  const isRepeatable = (name: string) => !/\$\{[^]*(\bnow\b|\$secrets|\$authorization)/.test(JSON.stringify(given[name] ?? null))
-  return [...new Set([...Object.keys(given), ...editableArguments(flow, block)])].filter(isRepeatable)
+  const given = task?.getIn(['with', 'arguments'], true)
+  if (value(task, 'call') !== 'tool' || !isMap(given)) return []
+  if (!task!.hasIn(['with', 'approval']) && !toolAsks(flow, block) && !savesArguments(flow, block)) return []
+  const names = new Set([...given.items.map(({ key }) => String(key)), ...editableArguments(flow, block)])
+  return [...names].filter((name) => isRepeatable(given.get(name, true)))
+}
+
+const savesArguments = ({ exports }: DataFlow, block: Block) =>
+  !!exports.get(block)?.entries.some(({ holds }) => holds === 'approved')
+
+/** The export evaluates an argument again, so a copy of it must give the same value and hold no secret. */
+function isRepeatable(argument: unknown): boolean {
+  let result = true
+  if (!isNode(argument)) return result
+  visit(argument, {
+    Alias: () => void (result = false),
+    Scalar(_, { value: given, source = '' }) {
+      if (typeof given === 'number' && source.length > MAX_EXACT_DIGITS) result = false
+      if (/\$\{[^]*(\bnow\b|\$secrets|\$authorization)/.test(String(given))) result = false
+    },
+  })
+  return result
+}
+
+/** Returns the expression that saves those approved arguments of a step that are read under its key. */
+export function approvedExport(flow: DataFlow, block: Block, key: string): string {
+  const isRead = (name: string) => readsOfKey(flow, key).some(({ read }) => (read.keys[1] ?? name) === name)
+  return approvedJq(block, approvedArguments(flow, block).filter(isRead))
 }
 
 /** A field of a value, whichever way it is read. */
@@ -172,7 +214,8 @@ function editableAs(flow: DataFlow, block: Block, [, section, ...keys]: Site['ke
     return editableArguments(flow, block).includes(name) ? { holds: 'approved', keys } : null
   }
   if (section !== 'data' || value(block.task, 'call') !== 'approval') return null
-  const isFixed = get('schema') !== undefined && (!get('schema', 'properties', name) || get('schema', 'properties', name, 'readOnly'))
+  const isFixed =
+    get('schema') !== undefined && (!get('schema', 'properties', name) || get('schema', 'properties', name, 'readOnly'))
   return isFixed ? null : { holds: 'result', keys: ['data', ...keys] }
 }
 

@@ -31,9 +31,13 @@ const STAGES: [RegExp, Stage][] = [
   [/^while$/, 'round'],
   [/^catch\b/, 'error'],
 ]
-const BARE = /^(if|while|input\.from|output\.as|export\.as|for\.in|switch\..*\.when|catch\.(retry\.)?(when|exceptWhen))$/
-const NO_EXPRESSIONS = /^(then|call|run\.script\.code|(input|output|export)\.schema|metadata\.(?!signalbox(\.labels|$)).*)$/
+const BARE =
+  /^(if|while|input\.from|output\.as|export\.as|for\.in|switch\..*\.when|catch\.(retry\.)?(when|exceptWhen))$/
+const NO_EXPRESSIONS =
+  /^(then|call|run\.script\.code|(input|output|export)\.schema|metadata\.(?!signalbox(\.labels|$)).*)$/
 const MAX_DEPTH = 50
+/** Nested aliases multiply, so a small text could otherwise have millions of fields. */
+const MAX_EXPANSIONS = 1_000
 const WHOLE_INPUT: FieldRead = { root: '.', keys: [], from: 0, to: 0, end: 0, isImplicit: true }
 
 export const stageOf = (keys: Keys): Stage => STAGES.find(([pattern]) => pattern.test(keys.join('.')))?.[1] ?? 'input'
@@ -49,13 +53,14 @@ export function sitesOf(workflow: Workflow, exports: Map<Block, Export>): Site[]
   const { document } = workflow
   const sites: Site[] = []
   const isShared = sharing(workflow)
+  let expansions = 0
   const isLoose = document.getIn(['evaluate', 'mode']) === 'loose'
 
   function visit(block: Block | null, node: unknown, keys: Keys, isOwn: boolean) {
     const at = keys.join('.')
     const isNested = block?.lists.some(({ path }) => path.slice(block.path.length).join('.') === at)
     if (isNested || NO_EXPRESSIONS.test(at) || keys.length > MAX_DEPTH) return
-    if (isAlias(node)) visit(block, node.resolve(document), keys, false)
+    if (isAlias(node) && ++expansions <= MAX_EXPANSIONS) visit(block, node.resolve(document), keys, false)
     if (isSeq(node)) node.items.forEach((item, index) => visit(block, item, [...keys, index], isOwn))
     if (isMap(node)) for (const pair of node.items) visit(block, pair.value, [...keys, String(pair.key)], isOwn)
     if (!isScalar(node) || typeof node.value !== 'string') return
@@ -72,14 +77,23 @@ export function sitesOf(workflow: Workflow, exports: Map<Block, Export>): Site[]
   }
 
   function readWhole(block: Block | null, ...keys: string[]) {
-    sites.push({ block, keys, stage: stageOf(keys), text: '', expressions: [], reads: [WHOLE_INPUT], isWritable: false })
+    sites.push({
+      block,
+      keys,
+      stage: stageOf(keys),
+      text: '',
+      expressions: [],
+      reads: [WHOLE_INPUT],
+      isWritable: false,
+    })
   }
 
   for (const block of every(workflow.main)) {
     const get = (...keys: string[]) => value(block.task, ...keys)
     visit(block, block.task, [], true)
     for (const section of ['input', 'output']) if (get(section, 'schema')) readWhole(block, section, 'schema')
-    if (/(?<!\$)\{\w+\}/.test(JSON.stringify(get('with', 'endpoint') ?? ''))) readWhole(block, 'with', 'endpoint', 'uri')
+    if (/(?<!\$)\{\w+\}/.test(JSON.stringify(get('with', 'endpoint') ?? '')))
+      readWhole(block, 'with', 'endpoint', 'uri')
     if (document.hasIn(['use', 'functions', String(get('call'))])) readWhole(block, 'call')
     if (get('run', 'workflow') && get('run', 'workflow', 'input') === undefined) readWhole(block, 'run')
   }

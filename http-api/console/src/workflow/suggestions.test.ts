@@ -74,7 +74,9 @@ test('a loop offers its item, and no step of an earlier round', () => {
 })
 
 test('a step in a map is read by position, because the items share the context', () => {
-  const steps = [`each: { call: map, with: { in: .lines, do: [{ far: { set: { b: 1 } } }, { ${NOTE} }, { ${MAIL} }] } }`]
+  const steps = [
+    `each: { call: map, with: { in: .lines, do: [{ far: { set: { b: 1 } } }, { ${NOTE} }, { ${MAIL} }] } }`,
+  ]
   expect(find('Note: a', steps)?.path).toBe('.a')
   expect(find('Far: b', steps)).toBeUndefined()
 })

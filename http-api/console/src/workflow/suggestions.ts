@@ -4,7 +4,14 @@ import { toWords } from './condition'
 import { declaredInput, hasRun, latestOf, variablesOf, type DataFlow, type State } from './dataFlow'
 import { expressionsIn, type FieldRead } from './fieldReads'
 import {
-  addressOf, approvedArguments, isWithin, namedValues, replacementsAt, soleOutput, WORKFLOW_INPUT, type Address,
+  addressOf,
+  approvedArguments,
+  isWithin,
+  namedValues,
+  replacementsAt,
+  soleOutput,
+  WORKFLOW_INPUT,
+  type Address,
 } from './namedValues'
 import { heading } from './names'
 import { fieldSchema, templateSchema, UNKNOWN } from './outputs'
@@ -67,22 +74,32 @@ export function suggestions(flow: DataFlow, block: Block, stage: Stage, examples
   const replaced = replacementsAt(flow, state).filter(({ isCertain }) => isCertain)
   const sources = [...stepSources(flow, block, state, examples), ...otherSources(flow, block, state, examples)]
   const all = sources.flatMap((source) =>
-    fieldsOf(source.schema, source.sample, []).slice(0, MAX_FIELDS).flatMap(({ keys, schema, sample }): Suggestion[] => {
-      if (keys.length === 0 && !source.whole) return []
-      const address = { ...source, keys }
-      const choices = Array.isArray(schema.enum) && schema.enum.every((it) => typeof it === 'string') ? schema.enum : undefined
-      return [{
-        path: keys.reduce<string>(childPath, source.path),
-        alias: source.alias && keys.reduce<string>(childPath, source.alias),
-        group: source.group ?? groupOf(source.block),
-        name: keys.length === 0 ? source.whole! : nameOf(address),
-        value: sample ?? example(schema),
-        detail: [sample !== undefined && `For example: ${brief(sample)}`, source.canBeEmpty && 'Empty if that step did not run'].filter(Boolean).join(' · '),
-        choices,
-        canBeEmpty: !!source.canBeEmpty,
-        isReplaced: !source.group && replaced.some((it) => isWithin(address, it.source)),
-      }]
-    }),
+    fieldsOf(source.schema, source.sample, [])
+      .slice(0, MAX_FIELDS)
+      .flatMap(({ keys, schema, sample }): Suggestion[] => {
+        if (keys.length === 0 && !source.whole) return []
+        const address = { ...source, keys }
+        const choices =
+          Array.isArray(schema.enum) && schema.enum.every((it) => typeof it === 'string') ? schema.enum : undefined
+        return [
+          {
+            path: keys.reduce<string>(childPath, source.path),
+            alias: source.alias && keys.reduce<string>(childPath, source.alias),
+            group: source.group ?? groupOf(source.block),
+            name: keys.length === 0 ? source.whole! : nameOf(address),
+            value: sample ?? example(schema),
+            detail: [
+              sample !== undefined && `For example: ${brief(sample)}`,
+              source.canBeEmpty && 'Empty if that step did not run',
+            ]
+              .filter(Boolean)
+              .join(' · '),
+            choices,
+            canBeEmpty: !!source.canBeEmpty,
+            isReplaced: !source.group && replaced.some((it) => isWithin(address, it.source)),
+          },
+        ]
+      }),
   )
   return all.filter(({ path }, index) => all.findIndex((other) => other.path === path) === index)
 }
@@ -91,18 +108,28 @@ function stepSources(flow: DataFlow, reader: Block, state: State, examples?: Exa
   const received = soleOutput(flow, state.value)
   const isEarlier = (block: Block) =>
     latestOf(state, block).some((it) => it.block && (!it.via || it.via.body.to <= reader.body.from))
-  const named = namedValues(flow).filter(({ block }) => isEarlier(block)).toReversed().map(({ block, holds, key }): Source => {
-    const shared = { block, holds, path: `$context.${key}`, canBeEmpty: !hasRun(state, block) }
-    if (holds === 'approved') return { ...shared, ...approvedValues(flow, block, examples) }
-    const { schema } = flow.steps.get(block)!.output.value[0]!
-    const alias = received?.block === block ? '.' : undefined
-    return { ...shared, alias, whole: 'whole result', schema, sample: examples?.output(block) }
-  })
+  const named = namedValues(flow)
+    .filter(({ block }) => isEarlier(block))
+    .toReversed()
+    .map(({ block, holds, key }): Source => {
+      const shared = { block, holds, path: `$context.${key}`, canBeEmpty: !hasRun(state, block) }
+      if (holds === 'approved') return { ...shared, ...approvedValues(flow, block, examples) }
+      const { schema } = flow.steps.get(block)!.output.value[0]!
+      const alias = received?.block === block ? '.' : undefined
+      return { ...shared, alias, whole: 'whole result', schema, sample: examples?.output(block) }
+    })
   // A step's own result, and a step in a map, have no name, so they are read by position.
-  const isNamed = (block: Block | null) => (block ? named.some((it) => it.block === block && it.holds === 'result') : !!soleOutput(flow, [flow.start]))
-  const unnamed = state.value.filter(({ block, part, via }) => !via && part !== 'other' && (part !== 'output' || !isNamed(block)))
+  const isNamed = (block: Block | null) =>
+    block ? named.some((it) => it.block === block && it.holds === 'result') : !!soleOutput(flow, [flow.start])
+  const unnamed = state.value.filter(
+    ({ block, part, via }) => !via && part !== 'other' && (part !== 'output' || !isNamed(block)),
+  )
   const positional = unnamed.map(({ block, schema, part }): Source => ({
-    block, holds: 'result', path: '.', whole: 'whole result', schema,
+    block,
+    holds: 'result',
+    path: '.',
+    whole: 'whole result',
+    schema,
     sample: block && part === 'output' ? examples?.output(block) : undefined,
     ...((state.value.length > 1 || part === 'input') && { group: 'Received' }),
   }))
@@ -119,25 +146,53 @@ function approvedValues(flow: DataFlow, block: Block, examples?: Examples): Pick
 
 /** Lists the items of the loops around a step, the workflow's input, and the keys that an author has exported. */
 function otherSources(flow: DataFlow, reader: Block, state: State, examples?: Examples): Source[] {
-  const items = flow.steps.get(reader)!.loops.toReversed().map((loop): Source => {
-    const [path] = variablesOf(loop)
-    const shared = { block: loop, holds: 'result', group: groupOf(loop), path: path! } as const
-    if (loop.kind === 'try') return { ...shared, schema: { properties: { title: {}, detail: {} } }, sample: undefined }
-    return { ...shared, whole: toWords(path!.slice(1)), ...itemOf(flow, loop, examples) }
-  })
+  const items = flow.steps
+    .get(reader)!
+    .loops.toReversed()
+    .map((loop): Source => {
+      const [path] = variablesOf(loop)
+      const shared = { block: loop, holds: 'result', group: groupOf(loop), path: path! } as const
+      if (loop.kind === 'try')
+        return { ...shared, schema: { properties: { title: {}, detail: {} } }, sample: undefined }
+      return { ...shared, whole: toWords(path!.slice(1)), ...itemOf(flow, loop, examples) }
+    })
   const schema = declaredInput(flow.workflow)
   const alias = soleOutput(flow, state.value) === flow.start ? '.' : undefined
   const whole = schema.type === 'array' ? 'all' : undefined
-  const input: Source = { block: null, holds: 'result', path: WORKFLOW_INPUT, alias, whole, schema, sample: examples?.input }
+  const input: Source = {
+    block: null,
+    holds: 'result',
+    path: WORKFLOW_INPUT,
+    alias,
+    whole,
+    schema,
+    sample: examples?.input,
+  }
   const exported = [...flow.exports].flatMap(([block, { entries }]) =>
     entries
       .filter(({ key, holds }) => holds !== 'kept' && latestOf(state, key).some((it) => it.block === block))
       .filter(({ key }) => !namedValues(flow).some((it) => it.key === key)),
   )
   const isOpen = latestOf(state, '*').some(({ block }) => block && !flow.exports.get(block)!.isKnown)
-  const sampled = Object.entries(examples?.context ?? {}).filter(([key]) => !namedValues(flow).some((it) => it.key === key))
-  const saved = { properties: Object.fromEntries(exported.map(({ key }) => [key, UNKNOWN])), additionalProperties: isOpen }
-  return [...items, input, { block: null, holds: 'result', group: 'Saved', path: '$context', schema: saved, sample: Object.fromEntries(sampled) }]
+  const sampled = Object.entries(examples?.context ?? {}).filter(
+    ([key]) => !namedValues(flow).some((it) => it.key === key),
+  )
+  const saved = {
+    properties: Object.fromEntries(exported.map(({ key }) => [key, UNKNOWN])),
+    additionalProperties: isOpen,
+  }
+  return [
+    ...items,
+    input,
+    {
+      block: null,
+      holds: 'result',
+      group: 'Saved',
+      path: '$context',
+      schema: saved,
+      sample: Object.fromEntries(sampled),
+    },
+  ]
 }
 
 /** Describes the items of a loop by the list that it reads. */
@@ -153,7 +208,11 @@ function itemOf(flow: DataFlow, loop: Block, examples?: Examples): Pick<Source, 
 }
 
 /** Lists the fields that a schema declares, and those of a real value that the schema allows. */
-function fieldsOf(given: Schema, sample: unknown, keys: FieldRead['keys']): { keys: FieldRead['keys']; schema: Schema; sample: unknown }[] {
+function fieldsOf(
+  given: Schema,
+  sample: unknown,
+  keys: FieldRead['keys'],
+): { keys: FieldRead['keys']; schema: Schema; sample: unknown }[] {
   const schema = isStructured(given) ? given : UNKNOWN
   if (schema.optional && sample === undefined) return []
   const seen = isStructured(sample) && !Array.isArray(sample) ? Object.keys(sample) : []
@@ -164,7 +223,10 @@ function fieldsOf(given: Schema, sample: unknown, keys: FieldRead['keys']): { ke
   })
   if (inner.length > 0) return inner
   const hasFirst = schema.items && (keys.length === 0 || (keys.length === 1 && schema.items.properties))
-  return [{ keys, schema, sample: sample ?? undefined }, ...(hasFirst ? fieldsOf(schema.items!, partOf(sample, 0), [...keys, 0]) : [])]
+  return [
+    ...(hasFirst ? fieldsOf(schema.items!, partOf(sample, 0), [...keys, 0]) : []),
+    { keys, schema, sample: sample ?? undefined },
+  ]
 }
 
 function example(schema: Schema): unknown {

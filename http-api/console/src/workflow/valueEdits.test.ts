@@ -20,14 +20,27 @@ const change = (text: string, edit: SectionEdit) => apply(text, edit(read(text))
 const get = (text: string, name: string, ...keys: string[]) => value(step(read(text), name).task, ...keys)
 const exported = (text: string, name: string) => get(text, name, 'export', 'as')
 const set = (text: string, name: string, keys: string[], next: string) =>
-  change(text, withExports((now) => put(now, step(now, name).path, keys, next), catalog))
+  change(
+    text,
+    withExports((now) => put(now, step(now, name).path, keys, next), catalog),
+  )
 const write = (text: string, next: string) => set(text, 'mail', ['set', 'text'], next)
-const rearrange = (text: string, edit: SectionEdit, isMeant = false) => change(text, keepingValues(edit, catalog, { isMeant }))
-const insertAt = (index: number, list: (string | number)[] = ['do']): SectionEdit => (now) =>
-  addStep(now, { list, index }, '- look:\n    set: { found: true }', 'look')
-const remove = (name: string): SectionEdit => (now) => deleteStep(now, step(now, name).path)
-const moveTo = (name: string, index: number): SectionEdit => (now) => moveStep(now, step(now, name).path, { list: ['do'], index })
-const messages = (find: typeof fieldErrors, text: string) => find(dataFlow(read(text), catalog)).map(({ message }) => message)
+const rearrange = (text: string, edit: SectionEdit, isMeant = false) =>
+  change(text, keepingValues(edit, catalog, { isMeant }))
+const insertAt =
+  (index: number, list: (string | number)[] = ['do']): SectionEdit =>
+  (now) =>
+    addStep(now, { list, index }, '- look:\n    set: { found: true }', 'look')
+const remove =
+  (name: string): SectionEdit =>
+  (now) =>
+    deleteStep(now, step(now, name).path)
+const moveTo =
+  (name: string, index: number): SectionEdit =>
+  (now) =>
+    moveStep(now, step(now, name).path, { list: ['do'], index })
+const messages = (find: typeof fieldErrors, text: string) =>
+  find(dataFlow(read(text), catalog)).map(({ message }) => message)
 
 describe('the export', () => {
   it('is written for a value that is read, and removed with its last read', () => {
@@ -55,7 +68,10 @@ describe('the export', () => {
   })
 
   it('follows the arguments of an approved call', () => {
-    const text = write(definition(DRAFT, REFUND, mail('')), '${ $context.refundApproved.amount } ${ $context.refundApproved.note }')
+    const text = write(
+      definition(DRAFT, REFUND, mail('')),
+      '${ $context.refundApproved.amount } ${ $context.refundApproved.note }',
+    )
     expect(exported(text, 'refund')).toBe(
       '${ $context + { refundApproved: ($task.editedArguments // { amount: $workflow.input.amount, note: "For \\($input.message)" }) } }',
     )
@@ -63,7 +79,22 @@ describe('the export', () => {
     expect(messages(fieldErrors, text)).toEqual([])
     const typed = text.replace("'${ $workflow.input.amount }'", '5')
     expect(messages(fieldErrors, typed)).toEqual([expect.stringContaining('does not match its arguments')])
-    expect(messages(fieldErrors, change(typed, withExports(() => [], catalog)))).toEqual([])
+    expect(
+      messages(
+        fieldErrors,
+        change(
+          typed,
+          withExports(() => [], catalog),
+        ),
+      ),
+    ).toEqual([])
+  })
+
+  it('never copies a secret, and reports an argument that has gone', () => {
+    const text = write(definition(DRAFT, REFUND, mail('')), '${ $context.refundApproved.note }')
+    const secret = set(text, 'refund', ['with', 'arguments', 'note'], '${ $secrets.token }')
+    expect(exported(secret, 'refund')).not.toContain('secrets')
+    expect(messages(fieldErrors, secret)).toEqual([expect.stringContaining('uses the argument “note” of “Refund”')])
   })
 
   it('takes the new name of its step', () => {
@@ -79,7 +110,9 @@ describe('a step that is read', () => {
   const named = write(positional, '${ $context.draft.message }')
 
   it.each([positional, named])('cannot be deleted or moved below its reader, even on purpose', (text) => {
-    expect(() => rearrange(text, remove('draft'), true)).toThrow('The field “Text” of “Mail” uses a value from “Draft”.')
+    expect(() => rearrange(text, remove('draft'), true)).toThrow(
+      'The field “Text” of “Mail” uses a value from “Draft”.',
+    )
     expect(() => rearrange(text, moveTo('draft', 2), true)).toThrow('so that step must run before it')
     expect(rearrange(text, remove('mail'))).toBe(definition(DRAFT))
   })
@@ -95,13 +128,20 @@ describe('a step that is read', () => {
   })
 
   it('is named in the output of the workflow', () => {
-    expect(rearrange(`${definition(DRAFT)}output: { as: .message }\n`, insertAt(1))).toContain('as: $context.draft.message')
+    expect(rearrange(`${definition(DRAFT)}output: { as: .message }\n`, insertAt(1))).toContain(
+      'as: $context.draft.message',
+    )
   })
 
   it('is an error if the YAML has lost it', () => {
-    const [draft, reader] = named.split('\n').slice(1).map((line) => line.slice(4)) as [string, string]
+    const [draft, reader] = named
+      .split('\n')
+      .slice(1)
+      .map((line) => line.slice(4)) as [string, string]
     expect(messages(fieldErrors, definition(reader))).toEqual([expect.stringContaining('which no step provides')])
-    expect(messages(fieldErrors, definition(reader, draft))).toEqual([expect.stringContaining('does not run before it')])
+    expect(messages(fieldErrors, definition(reader, draft))).toEqual([
+      expect.stringContaining('does not run before it'),
+    ])
     expect(messages(fieldErrors, definition(draft, "wipe: { set: {}, export: { as: '{}' } }", reader))).toEqual([
       expect.stringContaining('the export of “Wipe” discards'),
     ])
@@ -109,9 +149,21 @@ describe('a step that is read', () => {
 })
 
 it.each([
-  ['either of two steps', definition(DRAFT, 'other: { if: .x, set: { message: a } }', mail('${ .message }')), insertAt(2)],
-  ['a URI template', definition(DRAFT, "get: { call: http, with: { endpoint: 'https://shop.test/{message}' } }"), insertAt(1)],
-  ['an alias', definition(DRAFT, "mail: { set: &same { text: '${ .message }' } }", 'again: { set: *same }'), insertAt(1)],
+  [
+    'either of two steps',
+    definition(DRAFT, 'other: { if: .x, set: { message: a } }', mail('${ .message }')),
+    insertAt(2),
+  ],
+  [
+    'a URI template',
+    definition(DRAFT, "get: { call: http, with: { endpoint: 'https://shop.test/{message}' } }"),
+    insertAt(1),
+  ],
+  [
+    'an alias',
+    definition(DRAFT, "mail: { set: &same { text: '${ .message }' } }", 'again: { set: *same }'),
+    insertAt(1),
+  ],
   [
     'the results of a map',
     definition(`all: { call: map, with: { in: '[1]', do: [{ ${DRAFT} }] } }`, mail('${ .[0].message }')),
@@ -121,6 +173,11 @@ it.each([
 ])('a read of %s cannot be kept, so the user must confirm the change', (_, text, edit) => {
   expect(() => rearrange(text, edit)).toThrow(ChangedMeaning)
   expect(rearrange(text, edit, true)).not.toBe(text)
+})
+
+it('lets an author read a key before it is set', () => {
+  const first = "first: { set: {}, export: { as: '{ all: ($context.all + [1]) }' } }"
+  expect(messages(fieldErrors, definition(first))).toEqual([])
 })
 
 it('warns about a value from before its edit', () => {
