@@ -1,6 +1,6 @@
-import { Button, Header, Menu, MenuItem, MenuSection, MenuTrigger, Popover, Text } from 'react-aria-components'
+import { Button, Header, Menu, MenuItem, MenuSection, MenuTrigger, Popover } from 'react-aria-components'
 import { Add } from '../ui/icons'
-import { labelOf, type Suggestion } from '../workflow/suggestions'
+import type { Suggestion } from '../workflow/suggestions'
 import css from './Form.module.css'
 import slot from './Slot.module.css'
 
@@ -29,16 +29,13 @@ export function ValueMenu({ label, values, insert }: Props) {
               {offered
                 .filter((it) => it.group === group)
                 .map((it) => (
-                  <MenuItem
-                    key={it.path}
-                    id={it.path}
-                    textValue={it.name}
-                    aria-label={labelOf(it)}
-                    className={slot.item!}
-                  >
+                  <MenuItem key={it.path} id={it.path} textValue={it.name} className={slot.item!}>
                     <span className={css.known}>
-                      <b>{it.name}</b>
-                      {it.detail && <Text slot="description">{it.detail}</Text>}
+                      <b>
+                        <span className="hidden">{`${group}: `}</span>
+                        {it.name}
+                      </b>
+                      {it.detail && <span>{it.detail}</span>}
                     </span>
                   </MenuItem>
                 ))}
