@@ -192,7 +192,8 @@ class QuietFailuresJourney {
     outside.on("/ship", _ -> Said.json(422, "{\"error\":\"carrier account suspended\"}"));
     Client lead = admin.keyFor("user:ida", "");
     assertThat(lead.get("/v1/me/choices").json().path("channels").toString()).contains("dock");
-    assertThat(lead.get("/v1/me/choices").json().path("roles").toString()).doesNotContain("customs");
+    assertThat(lead.get("/v1/me/choices").json().path("roles").toString())
+        .doesNotContain("customs");
     admin.keyFor("user:zoe", "customs");
     assertThat(lead.get("/v1/me/choices").json().path("roles").toString()).contains("customs");
     admin.put("/v1/roles/viewer", "permissions: ['run:read', 'tool:none:call']").expect(201);

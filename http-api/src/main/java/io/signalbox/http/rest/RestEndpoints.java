@@ -130,7 +130,9 @@ public record RestEndpoints(
     AgentSessionClient sessions = new AgentSessionClient(system, timeouts.askTimeout());
 
     return Stream.of(
-            new CurrentCallerRoutes(modules, referenceChecker(modules), audit, CopyFreeze.of(system)).endpoints(),
+            new CurrentCallerRoutes(
+                    modules, referenceChecker(modules), audit, CopyFreeze.of(system))
+                .endpoints(),
             new SummaryRoutes(modules, modules.quotas(), clock).endpoints(),
             new UsageRoutes(sharedServices.callLog(), clock).endpoints(),
             new ThreadRoutes(

@@ -1,5 +1,4 @@
 package io.signalbox.http.rest.access;
-import io.signalbox.http.rest.reference.ReferenceChecker;
 
 import static io.signalbox.protocol.support.concurrent.Blocking.join;
 
@@ -12,6 +11,7 @@ import io.signalbox.http.core.ContentReadings;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.rest.reference.ReferenceChecker;
 import io.signalbox.http.rest.support.AuditSearcher;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
@@ -31,7 +31,10 @@ import java.util.TreeSet;
 
 /** The routes that show a caller its identity, its permissions and who has read its content. */
 public record CurrentCallerRoutes(
-    ModuleClients modules, ReferenceChecker references, AuditArchive archive, CopyFreeze copyFreeze) {
+    ModuleClients modules,
+    ReferenceChecker references,
+    AuditArchive archive,
+    CopyFreeze copyFreeze) {
   public List<HttpEndpoint> endpoints() {
     return List.of(
         HttpEndpoint.get("/v1/me", this::me).anyAuthenticated(OwnerRule.HANDLER),
