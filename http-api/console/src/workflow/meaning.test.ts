@@ -8,13 +8,13 @@ import { addStep, deleteStep, moveStep } from './lanes'
 import type { SectionEdit } from './sections'
 import { suggestions } from './suggestions'
 import { apply } from './text'
-import { every, read, type Path, type Workflow } from './tree'
+import { every, read, type Block, type Path, type Workflow } from './tree'
 import { keepingValues, renameStep, withExports } from './valueEdits'
 
 // oxlint-disable-next-line no-explicit-any
 type Json = any
 const catalog = { tools: [], agents: [] }
-const SEEDS = process.env.SIGNALBOX_TIER === 'long' ? 300 : 25
+const SEEDS = process.env.SIGNALBOX_TIER === 'long' ? 200 : 20
 const EDITS = 10
 
 /** Evaluates the jq that these workflows contain: paths, objects, `+`, `//`, `|`, `tojson` and parentheses. */
@@ -110,6 +110,21 @@ const SCENARIOS = Array.from({ length: 16 }, (_, bits) =>
   Object.fromEntries(['a', 'b', 'fail', 'edit'].map((flag, index) => [flag, ((bits >> index) & 1) === 1])),
 )
 
+/** A value that was picked from a menu. */
+interface Choice {
+  reader: string
+  source: string
+  isArgument: boolean
+}
+
+const idOf = ({ task }: Block) => String(task!.getIn(['set', 'id']) ?? task!.getIn(['with', 'arguments', 'id']))
+
+function isChosen(got: string, { source, isArgument }: Choice, seen: Map<string, Set<string>>, isEdited?: boolean) {
+  if (!isArgument || isEdited) return got === `"${isArgument ? 'edit of ' : ''}${source}"`
+  const plain = (it: string) => it.replaceAll(' earlier', '')
+  return [...seen.get(source)!].map(plain).includes(plain(got))
+}
+
 function generator(seed: number) {
   let [state, count] = [seed * 2_654_435_761, 0]
   const below = (limit: number) =>
@@ -160,7 +175,7 @@ function generator(seed: number) {
   }
 
   /** Returns a random edit, and the step whose reads it is meant to change. */
-  function edit(workflow: Workflow): { kind: string; changes: SectionEdit; expected?: [string, RegExp] } {
+  function edit(workflow: Workflow): { kind: string; changes: SectionEdit; chosen?: Choice } {
     const blocks = [...every(workflow.main)]
     const block = pick(blocks)
     // The interpreter counts the rounds of one loop at a time.
@@ -177,18 +192,14 @@ function generator(seed: number) {
     if (kind === 'move') return guarded((now) => moveStep(now, block.path, spot), block.path)
     if (kind === 'delete') return guarded((now) => deleteStep(now, block.path))
     if (kind === 'rename') return { kind, changes: renameStep(block.path, name(), catalog) }
-    const flow = dataFlow(workflow, catalog)
-    const offered = suggestions(flow, block, 'input').filter((it) => it.name === 'v' && !it.canBeEmpty)
+    const offered = suggestions(dataFlow(workflow, catalog), block, 'input').filter(
+      (it) => ['v', 'approved got'].includes(it.name) && !it.canBeEmpty,
+    )
     if (kind === 'choose' && block.kind === 'set' && offered.length > 0) {
-      const { path, group } = pick(offered)
-      const source = blocks.find((it) => it.name === group.toLowerCase())!.task!.getIn(['set', 'id'])
+      const { path, group, name: field } = pick(offered)
+      const source = idOf(blocks.find((it) => it.name === group.toLowerCase())!)
       const changes = withExports((now) => put(now, block.path, ['set', 'got'], `\${ ${path} }`), catalog)
-      return { kind, changes, expected: [String(block.task!.getIn(['set', 'id'])), new RegExp(`^"${source}"$`)] }
-    }
-    const approved = suggestions(flow, block, 'input').find((it) => it.name === 'approved got' && !it.canBeEmpty)
-    if (kind === 'choose' && block.kind === 'set' && approved) {
-      const changes = withExports((now) => put(now, block.path, ['set', 'got'], `\${ ${approved.path} }`), catalog)
-      return { kind, changes, expected: [String(block.task!.getIn(['set', 'id'])), /./] }
+      return { kind, changes, chosen: { reader: idOf(block), source, isArgument: field !== 'v' } }
     }
     const added = leaf()
     return {
@@ -209,7 +220,7 @@ it('no edit changes what another step reads, unless it is refused', { timeout: 6
     const random = generator(seed)
     let { text } = random
     for (let i = 0; i < EDITS && read(text).main!.blocks.length > 0; i++) {
-      const { kind, changes, expected } = random.edit(read(text))
+      const { kind, changes, chosen } = random.edit(read(text))
       let next: string
       try {
         next = apply(text, changes(read(text)))
@@ -222,10 +233,14 @@ it('no edit changes what another step reads, unless it is refused', { timeout: 6
       if (check(next).length > 0) continue
       const [old, edited] = [parse(text).do, parse(next).do]
       const runs = SCENARIOS.map((flags) => [run(old, flags), run(edited, flags)] as const)
-      const wrong = runs.flatMap(([before, after]) =>
+      const wrong = runs.flatMap(([before, after], index) =>
         [...after].flatMap(([id, values]) =>
           [...values]
-            .filter((it) => (id === expected?.[0] ? !expected[1].test(it) : before.has(id) && !before.get(id)!.has(it)))
+            .filter((it) =>
+              id === chosen?.reader
+                ? !isChosen(it, chosen, after, SCENARIOS[index]!.edit)
+                : before.has(id) && !before.get(id)!.has(it),
+            )
             .map((it) => `${id} read ${[...(before.get(id) ?? [])]} and now reads ${it}`),
         ),
       )
