@@ -56,11 +56,11 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
   for (const [title, journey] of Object.entries(pageJourneys)) go(title, journey)
   // The default tier runs these with the mouse, and the long tier repeats them with the keyboard alone.
   const input = long ? keyboard : mouse
-  for (const [title, journey] of Object.entries({ ...approvalJourneys, ...linkJourneys, ...runJourneys, ...editorJourneys, ...apologyJourneys, ...replayJourneys })) go(`${title}, ${input.name}`, journey, input)
+  for (const [title, journey] of Object.entries({ ...approvalJourneys, ...linkJourneys, ...runJourneys, ...editorJourneys, ...replayJourneys })) go(`${title}, ${input.name}`, journey, input)
 
   // Each of these runs in one tier.
   const groups = long
-    ? [[crashJourneys, keyboard], [suiteJourneys, mouse], [evaluationJourneys, keyboard], [administrationJourneys, keyboard], [formJourneys, mouse], [connectionJourneys, mouse], [teamJourneys, mouse]]
+    ? [[crashJourneys, keyboard], [suiteJourneys, mouse], [evaluationJourneys, keyboard], [administrationJourneys, keyboard], [formJourneys, mouse], [apologyJourneys, mouse], [connectionJourneys, mouse], [teamJourneys, mouse]]
     : [[toolJourneys, mouse], [crewJourneys, keyboard], [conversationJourneys, keyboard]]
   for (const [journeys, user] of groups) for (const [title, journey] of Object.entries(journeys)) go(title, journey, user)
 })

@@ -6,15 +6,15 @@ import {
   addressOf,
   approvedArguments,
   approvedExport,
-  isWithin,
+  mayBeLeftOver,
   namedValues,
   readsOfKey,
-  replacementsAt,
   usesContextElsewhere,
   WORKFLOW_INPUT,
 } from './namedValues'
 import { heading, joinWords } from './names'
 import { fieldSchema } from './outputs'
+import { replacedIngredient, replacementOf, replacementsAt } from './replacements'
 import { childPath } from './sample'
 import type { Site } from './sites'
 import { describeAddress } from './suggestions'
@@ -47,7 +47,7 @@ export function fieldErrors(flow: DataFlow): Finding[] {
       field !== undefined &&
       !approvedArguments(flow, named.block).includes(String(field))
     ) {
-      return `uses the argument “${field}” of ${quote(named.block)}, which that step does not provide. Choose another value.`
+      return `uses the argument “${field}” of ${quote(named.block)}, which later steps cannot read. Choose another value.`
     }
     const sets = (block: Block) => flow.exports.get(block)!.entries.some((it) => it.key === key && it.holds !== 'kept')
     const writers = latestOf(stateAt(flow, site), key).flatMap(({ block }) => block ?? [])
@@ -81,14 +81,27 @@ export function fieldErrors(flow: DataFlow): Finding[] {
 export const fieldWarnings = (flow: DataFlow): Finding[] =>
   checkReads(
     flow,
-    (site, read) => describeStale(flow, site, read) ?? (read.isTolerant ? null : describeMistake(flow, site, read)),
+    (site, read) =>
+      describeLeftOver(flow, site, read) ??
+      describeStale(flow, site, read) ??
+      (read.isTolerant ? null : describeMistake(flow, site, read)),
   )
+
+function describeLeftOver(flow: DataFlow, site: Site & { block: Block }, { root, keys }: FieldRead): string | null {
+  const named = root === '$context' && namedValues(flow).find(({ key }) => key === keys[0])
+  if (!named || !mayBeLeftOver(stateAt(flow, site), named.block, site.block)) return null
+  return `uses a value from ${quote(named.block)}, which does not run in every round. It then gets the value of an earlier round.`
+}
 
 function describeStale(flow: DataFlow, site: Site, read: FieldRead): string | null {
   const address = addressOf(flow, site, read)
-  const found = address && replacementsAt(flow, stateAt(flow, site)).find(({ source }) => isWithin(address, source))
+  if (!address) return null
+  const all = replacementsAt(flow, stateAt(flow, site))
+  const replaced = replacementOf(flow, address, all)
+  const found = replaced ?? replacedIngredient(flow, address, all)
   if (!found) return null
-  return `uses ‹${describeAddress(address)}›, which the approver of ${quote(found.by.block)} can change. The approved value is ‹${describeAddress(found.by)}›.`
+  const made = replaced ? '' : `. That can contain ‹${describeAddress(found.source)}›`
+  return `uses ‹${describeAddress(address)}›${made}, which the approver of ${quote(found.by.block)} can change. The approved value is ‹${describeAddress(found.by)}›.`
 }
 
 interface Source {

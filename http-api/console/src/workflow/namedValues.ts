@@ -1,16 +1,16 @@
 import { isMap, isNode, visit } from 'yaml'
 import {
-  hasRun,
   latestOf,
   positionalOrigins,
   stateAt,
   transformsInput,
+  variablesOf,
   type DataFlow,
   type Origin,
   type State,
 } from './dataFlow'
 import { approvedJq } from './exports'
-import { soleRead, type FieldRead } from './fieldReads'
+import type { FieldRead } from './fieldReads'
 import { isStructured } from './scalar'
 import { sharing, type Site } from './sites'
 import { every, same, value, type Block } from './tree'
@@ -138,7 +138,29 @@ export function approvedArguments(flow: DataFlow, block: Block): string[] {
   if (value(task, 'call') !== 'tool' || !isMap(given)) return []
   if (!task!.hasIn(['with', 'approval']) && !toolAsks(flow, block) && !savesArguments(flow, block)) return []
   const names = new Set([...given.items.map(({ key }) => String(key)), ...editableArguments(flow, block)])
-  return [...names].filter((name) => isRepeatable(given.get(name, true)))
+  return [...names].filter((name) => isRepeatable(given.get(name, true)) && !canDrift(flow, block, name))
+}
+
+/** Returns whether an argument could have another value when its call ends, or means something else in an export. */
+function canDrift(flow: DataFlow, block: Block, name: string): boolean {
+  const { input } = flow.steps.get(block)!
+  const drifts = ({ root, keys: [key] }: FieldRead) =>
+    root === '$context'
+      ? typeof key !== 'string' ||
+        usesContextElsewhere(flow) ||
+        latestOf(input, key).some(({ via }) => via?.kind === 'fork')
+      : ['$task', '$runtime'].includes(root) || (root === '$workflow' && (key ?? 'lastRetry') === 'lastRetry')
+  const isLoose = flow.workflow.document.getIn(['evaluate', 'mode']) === 'loose'
+  const sites = flow.sites.filter((it) => it.block === block && same(it.keys.slice(0, 3), ['with', 'arguments', name]))
+  // In loose mode, only the run decides whether a text without `${ }` is an expression.
+  const hasBareText = (given: unknown): boolean =>
+    isStructured(given)
+      ? Object.values(given).some(hasBareText)
+      : typeof given === 'string' && !/^\s*\$\{[^]*\}\s*$/.test(given)
+  return (
+    sites.some(({ reads }) => reads.some(drifts)) ||
+    (isLoose && hasBareText(value(block.task, 'with', 'arguments', name)))
+  )
 }
 
 const savesArguments = ({ exports }: DataFlow, block: Block) =>
@@ -167,7 +189,8 @@ export function approvedExport(flow: DataFlow, block: Block, key: string): strin
 /** A field of a value, whichever way it is read. */
 export interface Address {
   block: Block | null
-  holds: NamedValue['holds']
+  /** `item` belongs to a loop, and `saved` to the step whose author has exported the first of the keys. */
+  holds: NamedValue['holds'] | 'item' | 'saved'
   keys: FieldRead['keys']
 }
 
@@ -176,8 +199,25 @@ export function addressOf(flow: DataFlow, site: Site, read: FieldRead): Address 
   if (read.root === WORKFLOW_INPUT) return { block: null, holds: 'result', keys: read.keys }
   const named = read.root === '$context' && namedValues(flow).find(({ key }) => key === read.keys[0])
   if (named) return { block: named.block, holds: named.holds, keys: read.keys.slice(1) }
+  if (read.root === '$context') return read.keys.length > 0 ? savedAddress(stateAt(flow, site), read.keys) : null
+  const loop = site.block && flow.steps.get(site.block)!.loops.findLast((it) => variablesOf(it)[0] === read.root)
+  if (loop) return { block: loop, holds: 'item', keys: read.keys }
   const origin = soleOutput(flow, positionalOrigins(flow, site, read) ?? [])
   return origin && { block: origin.block, holds: 'result', keys: read.keys }
+}
+
+/** Returns the address of a field of `$context`. It has no step if several steps may have set it. */
+export function savedAddress(state: State, keys: FieldRead['keys']): Address {
+  const writers = new Set(latestOf(state, String(keys[0])).flatMap(({ block }) => block ?? []))
+  return { block: writers.size === 1 ? [...writers][0]! : null, holds: 'saved', keys }
+}
+
+/** Returns whether a step may have run in this round of a loop around the reader, or else in an earlier round. */
+export function mayBeLeftOver(state: State, block: Block, reader: Block): boolean {
+  const rounds = latestOf(state, block).flatMap(({ block: ran, via }) =>
+    ran && via?.kind !== 'fork' ? [!!via && reader.body.from < via.body.to] : [],
+  )
+  return rounds.includes(true) && rounds.includes(false)
 }
 
 /** Returns the only origin, if it is the workflow's input or the final value of a step in the same round. */
@@ -185,40 +225,3 @@ export function soleOutput(flow: DataFlow, [origin, ...others]: Origin[]): Origi
   const isPlain = origin?.part === 'output' && !origin.via && others.length === 0
   return isPlain && !(origin === flow.start && transformsInput(flow.workflow)) ? origin : null
 }
-
-/** A value that an approver can change, and the value that later steps should read in its place. */
-export interface Replacement {
-  source: Address
-  by: Address & { block: Block }
-  /** Whether the approval is on every path to the point. */
-  isCertain: boolean
-}
-
-/** Lists the values that an approver may have changed before a point is reached. */
-export function replacementsAt(flow: DataFlow, state: State): Replacement[] {
-  return flow.sites.flatMap((site) => {
-    const { block, keys } = site
-    const read = keys[0] === 'with' && soleRead(site.text)
-    if (!block || !read || !latestOf(state, block).some((it) => it.block && !it.via)) return []
-    const by = editableAs(flow, block, keys)
-    const source = by && addressOf(flow, site, read)
-    return source ? [{ source, by: { ...by, block }, isCertain: hasRun(state, block) }] : []
-  })
-}
-
-/** Returns where later steps find a field of a step that its approver can edit. */
-function editableAs(flow: DataFlow, block: Block, [, section, ...keys]: Site['keys']): Omit<Address, 'block'> | null {
-  const get = (...field: string[]) => value(block.task, 'with', ...field)
-  const name = String(keys[0])
-  if (section === 'arguments' && value(block.task, 'call') === 'tool' && keys.length > 0) {
-    return editableArguments(flow, block).includes(name) ? { holds: 'approved', keys } : null
-  }
-  if (section !== 'data' || value(block.task, 'call') !== 'approval') return null
-  const isFixed =
-    get('schema') !== undefined && (!get('schema', 'properties', name) || get('schema', 'properties', name, 'readOnly'))
-  return isFixed ? null : { holds: 'result', keys: ['data', ...keys] }
-}
-
-/** Returns whether a field is another one or a part of it. */
-export const isWithin = (inner: Address, outer: Address) =>
-  inner.block === outer.block && inner.holds === outer.holds && same(inner.keys.slice(0, outer.keys.length), outer.keys)

@@ -6,15 +6,16 @@ import { expressionsIn, type FieldRead } from './fieldReads'
 import {
   addressOf,
   approvedArguments,
-  isWithin,
+  mayBeLeftOver,
   namedValues,
-  replacementsAt,
+  savedAddress,
   soleOutput,
   WORKFLOW_INPUT,
   type Address,
 } from './namedValues'
 import { heading } from './names'
 import { fieldSchema, templateSchema, UNKNOWN } from './outputs'
+import { replacementOf, replacementsAt } from './replacements'
 import { brief, childPath, partOf, type Examples } from './sample'
 import type { Stage } from './sites'
 import { value as field, type Block } from './tree'
@@ -52,6 +53,8 @@ interface Source extends Omit<Address, 'keys'> {
 
 const MAX_DEPTH = 4
 const MAX_FIELDS = 80
+const SAVED = 'Saved'
+const RECEIVED = 'Received'
 
 export const labelOf = ({ group, name }: Pick<Suggestion, 'group' | 'name'>) => `${group}: ${name}`
 
@@ -66,7 +69,8 @@ function nameOf({ block, holds, keys }: Address): string {
 }
 
 /** Names a value as the menus do: "Refund: approved amount". */
-export const describeAddress = (address: Address) => labelOf({ group: groupOf(address.block), name: nameOf(address) })
+export const describeAddress = (address: Address) =>
+  labelOf({ group: address.holds === 'saved' ? SAVED : groupOf(address.block), name: nameOf(address) })
 
 /** Lists the values that a part of a step can read: those of earlier steps, the nearest first, and then the inputs. */
 export function suggestions(flow: DataFlow, block: Block, stage: Stage, examples?: Examples): Suggestion[] {
@@ -78,7 +82,7 @@ export function suggestions(flow: DataFlow, block: Block, stage: Stage, examples
       .slice(0, MAX_FIELDS)
       .flatMap(({ keys, schema, sample }): Suggestion[] => {
         if (keys.length === 0 && !source.whole) return []
-        const address = { ...source, keys }
+        const address = source.holds === 'saved' ? savedAddress(state, keys) : { ...source, keys }
         const choices =
           Array.isArray(schema.enum) && schema.enum.every((it) => typeof it === 'string') ? schema.enum : undefined
         return [
@@ -96,7 +100,7 @@ export function suggestions(flow: DataFlow, block: Block, stage: Stage, examples
               .join(' · '),
             choices,
             canBeEmpty: !!source.canBeEmpty,
-            isReplaced: !source.group && replaced.some((it) => isWithin(address, it.source)),
+            isReplaced: source.group !== RECEIVED && !!replacementOf(flow, address, replaced),
           },
         ]
       }),
@@ -109,7 +113,7 @@ function stepSources(flow: DataFlow, reader: Block, state: State, examples?: Exa
   const isEarlier = (block: Block) =>
     latestOf(state, block).some((it) => it.block && (!it.via || it.via.body.to <= reader.body.from))
   const named = namedValues(flow)
-    .filter(({ block }) => isEarlier(block))
+    .filter(({ block }) => isEarlier(block) && !mayBeLeftOver(state, block, reader))
     .toReversed()
     .map(({ block, holds, key }): Source => {
       const shared = { block, holds, path: `$context.${key}`, canBeEmpty: !hasRun(state, block) }
@@ -131,7 +135,7 @@ function stepSources(flow: DataFlow, reader: Block, state: State, examples?: Exa
     whole: 'whole result',
     schema,
     sample: block && part === 'output' ? examples?.output(block) : undefined,
-    ...((state.value.length > 1 || part === 'input') && { group: 'Received' }),
+    ...((state.value.length > 1 || part === 'input') && { group: RECEIVED }),
   }))
   return [...positional, ...named]
 }
@@ -151,7 +155,7 @@ function otherSources(flow: DataFlow, reader: Block, state: State, examples?: Ex
     .loops.toReversed()
     .map((loop): Source => {
       const [path] = variablesOf(loop)
-      const shared = { block: loop, holds: 'result', group: groupOf(loop), path: path! } as const
+      const shared = { block: loop, holds: 'item', group: groupOf(loop), path: path! } as const
       if (loop.kind === 'try')
         return { ...shared, schema: { properties: { title: {}, detail: {} } }, sample: undefined }
       return { ...shared, whole: toWords(path!.slice(1)), ...itemOf(flow, loop, examples) }
@@ -186,8 +190,8 @@ function otherSources(flow: DataFlow, reader: Block, state: State, examples?: Ex
     input,
     {
       block: null,
-      holds: 'result',
-      group: 'Saved',
+      holds: 'saved',
+      group: SAVED,
       path: '$context',
       schema: saved,
       sample: Object.fromEntries(sampled),
