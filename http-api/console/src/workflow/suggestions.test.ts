@@ -90,3 +90,8 @@ test('a key of the author is offered, and never given to a step', () => {
   expect(find('Saved: note', steps)?.path).toBe('$context.note')
   expect(find('Note: a', steps)?.path).toBe('$context.note2.a')
 })
+
+test('steps with the same name are told apart', () => {
+  const all = labels(`one: { do: [{ ${NOTE} }] }`, `two: { do: [{ ${NOTE} }] }`, MAIL)
+  expect(all.filter((it) => it.startsWith('Note'))).toEqual(['Note in Two: a', 'Note in One: a'])
+})

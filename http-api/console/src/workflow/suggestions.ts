@@ -61,6 +61,14 @@ export const labelOf = ({ group, name }: Pick<Suggestion, 'group' | 'name'>) => 
 const groupOf = (block: Block | null) => (block ? heading(block.name) : 'Input')
 const wordsOf = (keys: FieldRead['keys']) => keys.map((key) => (key === 0 ? 'first' : toWords(String(key)))).join(' ')
 
+/** Steps in different lists can have the same name, so the step around them tells them apart. */
+function distinctGroupOf({ steps }: DataFlow, block: Block | null): string {
+  const all = [...steps.keys()]
+  if (!block || !all.some((it) => it !== block && it.name === block.name)) return groupOf(block)
+  const outer = all.find(({ lists }) => lists.some(({ blocks }) => blocks.includes(block)))
+  return outer ? `${groupOf(block)} in ${groupOf(outer)}` : groupOf(block)
+}
+
 function nameOf({ block, holds, keys }: Address): string {
   const call = field(block?.task ?? null, 'call')
   if (holds === 'approved') return `approved ${wordsOf(keys)}`
@@ -89,7 +97,7 @@ export function suggestions(flow: DataFlow, block: Block, stage: Stage, examples
           {
             path: keys.reduce<string>(childPath, source.path),
             alias: source.alias && keys.reduce<string>(childPath, source.alias),
-            group: source.group ?? groupOf(source.block),
+            group: source.group ?? distinctGroupOf(flow, source.block),
             name: keys.length === 0 ? source.whole! : nameOf(address),
             value: sample ?? example(schema),
             detail: [

@@ -63,6 +63,19 @@ class TeamDefinitionsJourney {
   }
 
   @Test
+  void theChoicesOfRolesShowNothingOfAnotherTeam() throws Exception {
+    admin.keyFor("service:red/bot", "takeover");
+    admin.keyFor("user:zoe", "finance");
+    ann.deploy(
+        "asks", "do: [{a: {call: approval, with: {title: Sign, approvers: ['role:merger']}}}]");
+    assertThat(text(admin.get("/v1/me/choices"))).contains("takeover");
+    assertThat(text(ann.get("/v1/me/choices"))).contains("merger");
+    assertThat(text(bob.get("/v1/me/choices")))
+        .contains("finance")
+        .doesNotContain("takeover", "merger", "team:red");
+  }
+
+  @Test
   void anotherTeamSeesNothingOfADefinitionAndOnlyTheInterfaceOfASharedOne() throws Exception {
     ann.put("/v1/agents/hidden", REPLY).expect(201);
     ann.put("/v1/tools/hidden", TOOL).expect(201);

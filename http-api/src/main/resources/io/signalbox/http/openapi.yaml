@@ -105,7 +105,7 @@ paths:
     get:
       operationId: listMyChoices
       summary: List the names of roles and channels
-      description: The roles include those that a key holds or a visible definition names. The lists are empty unless the caller leads a team or may write workflows.
+      description: The roles include those on people's keys, and those of the services and definitions that the caller can see. The lists are empty unless the caller leads a team or may write workflows.
       tags: [keys]
       responses:
         "200": {description: The names., content: {application/json: {schema: {type: object, required: [roles, channels], properties: {roles: {type: array, items: {type: string}}, channels: {type: array, items: {type: string}}}}}}}

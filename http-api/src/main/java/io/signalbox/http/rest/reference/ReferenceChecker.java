@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -256,11 +257,12 @@ public record ReferenceChecker(
   }
 
   /**
-   * Lists the roles that are in use, whether or not they are defined: those that keys hold, and
-   * those that the definitions which the caller can see name. The roles of teams are left out.
+   * Lists the roles that are in use, whether or not they are defined: those that people hold, and
+   * those of the services and definitions that the caller can see. The roles of teams are left out.
    */
   public List<String> listRolesInUse(ApiCall call) {
-    return withKeys(call, loadVisible(call))
+    Predicate<Owner> counts = it -> it.isPerson() || call.visibility().seesSpendingOf(it);
+    return withKeys(call, loadVisible(call), counts)
         .uses()
         .map(ReferenceGraph.Use::reference)
         .filter(it -> it.target().kind().equals(ResourceId.ROLE) && !it.isPattern())
@@ -275,6 +277,10 @@ public record ReferenceChecker(
   }
 
   private ReferenceGraph withKeys(ApiCall call, ReferenceGraph graph) {
+    return withKeys(call, graph, _ -> true);
+  }
+
+  private ReferenceGraph withKeys(ApiCall call, ReferenceGraph graph, Predicate<Owner> holders) {
     CredentialStore store = modules.access().credentials();
     Function<Optional<String>, ApiKey.Page> loadPage =
         it -> Blocking.await(store.listKeys(call.tenant(), KeyFilter.all(it)));
@@ -282,7 +288,8 @@ public record ReferenceChecker(
         Paging.pages(loadPage, ApiKey.Page::nextCursor).flatMap(it -> it.items().stream()).toList();
     Map<ResourceId, List<ResourceReference>> references = new HashMap<>();
     for (ApiKey key : keys) {
-      if (key.expires().map(clock.instant()::isBefore).orElse(true)) {
+      if (key.expires().map(clock.instant()::isBefore).orElse(true)
+          && holders.test(Owner.of(key.principal()))) {
         var keyId = new ResourceId(ResourceId.KEY, key.id());
         references.put(keyId, ReferenceExtractor.extract(ResourceId.KEY, Json.tree(key)));
       }
