@@ -12,6 +12,9 @@ info:
     422.
 
 
+    A stored resource has an `ETag`. A change with `If-Match` is refused with 412 if somebody else has changed the resource since.
+
+
     Lists are sorted newest first unless an operation says otherwise. Timestamps are RFC 3339 in UTC, and durations are ISO 8601.
     Unknown fields in a request body are rejected.
 
@@ -378,15 +381,15 @@ paths:
         invalid definition returns 422, with a JSON pointer for each error. A definition that uses more than the caller may use returns
         403, with the task and the missing permission.
       tags: [workflows]
-      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}, {$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       requestBody:
         required: true
         content:
           application/yaml: {schema: {type: string}}
           application/json: {schema: {type: object}}
       responses:
-        "201": {description: The version was deployed., content: {application/json: {schema: {$ref: "#/components/schemas/DeployedWorkflow"}}}}
-        "200": {description: An identical version already exists., content: {application/json: {schema: {$ref: "#/components/schemas/DeployedWorkflow"}}}}
+        "201": {description: The version was deployed., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/DeployedWorkflow"}}}}
+        "200": {description: An identical version already exists., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/DeployedWorkflow"}}}}
         default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: listWorkflows
@@ -452,7 +455,7 @@ paths:
       summary: Delete a workflow
       description: Deletes all versions, oldest first. It stops with 409 at a version that has an active run.
       tags: [workflows]
-      parameters: [{$ref: "#/components/parameters/IfUnused"}]
+      parameters: [{$ref: "#/components/parameters/IfUnused"}, {$ref: "#/components/parameters/IfMatch"}]
       responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
   /v1/workflows/{namespace}/{name}/{version}:
     parameters:
@@ -468,6 +471,7 @@ paths:
       responses:
         "200":
           description: The version. With `format=yaml`, only the definition is returned.
+          headers: {ETag: {$ref: "#/components/headers/ETag"}}
           content:
             application/json: {schema: {$ref: "#/components/schemas/Workflow"}}
             application/yaml: {schema: {type: string}}
@@ -477,7 +481,7 @@ paths:
       summary: Delete a workflow version
       description: Returns 409 while a run of this version is still active.
       tags: [workflows]
-      parameters: [{$ref: "#/components/parameters/IfUnused"}]
+      parameters: [{$ref: "#/components/parameters/IfUnused"}, {$ref: "#/components/parameters/IfMatch"}]
       responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
 
   /v1/runs:
@@ -565,7 +569,7 @@ paths:
       description: Lists the run searches that the caller has saved.
       tags: [runs]
       responses:
-        "200": {description: "All saved searches, sorted by title.", content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Search"}}}}}}}
+        "200": {description: "All saved searches, sorted by title.", content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Search"}}, etags: {$ref: "#/components/schemas/ETags"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/searches/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
@@ -577,14 +581,16 @@ paths:
       requestBody:
         required: true
         content: {application/json: {schema: {type: object, additionalProperties: false, required: [query], properties: {title: {type: string, minLength: 1, maxLength: 100}, query: {$ref: "#/components/schemas/SearchQuery"}}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "200": {description: The saved search., content: {application/json: {schema: {$ref: "#/components/schemas/Search"}}}}
+        "200": {description: The saved search., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Search"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: forgetSearch
       summary: Delete a saved search
       description: Deletes one of the caller's saved searches.
       tags: [runs]
+      parameters: [{$ref: "#/components/parameters/IfMatch"}]
       responses:
         "204": {description: The search was deleted.}
         default: {$ref: "#/components/responses/Problem"}
@@ -606,7 +612,7 @@ paths:
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/Cursor"}
       responses:
-        "200": {description: A page of problems., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/ProblemGroup"}}, nextCursor: {type: string}}}}}}
+        "200": {description: A page of problems., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/ProblemGroup"}}, nextCursor: {type: string}, etags: {$ref: "#/components/schemas/ETags"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/problems/{id}:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}]
@@ -616,7 +622,7 @@ paths:
       description: Returns a problem with its chart, the suspect change, a failed and a good run, and the affected customers.
       tags: [runs]
       responses:
-        "200": {description: The problem., content: {application/json: {schema: {$ref: "#/components/schemas/ProblemDetail"}}}}
+        "200": {description: The problem., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/ProblemDetail"}}}}
         default: {$ref: "#/components/responses/Problem"}
     patch:
       operationId: updateProblem
@@ -634,8 +640,9 @@ paths:
                 state: {enum: [open, muted, resolved], description: It is required unless runs are dismissed.}
                 dismissAll: {type: boolean, description: Dismisses all unfinished runs.}
                 dismiss: {type: array, maxItems: 1000, items: {type: string}, description: The unfinished runs that need no repair. Other IDs are ignored.}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}]
       responses:
-        "200": {description: The problem., content: {application/json: {schema: {$ref: "#/components/schemas/ProblemGroup"}}}}
+        "200": {description: The problem., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/ProblemGroup"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/problems/{id}/customers:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}]
@@ -868,7 +875,7 @@ paths:
       description: Returns the hook with its address, and the reason if it cannot verify deliveries.
       tags: [events]
       responses:
-        "200": {description: The hook., content: {application/json: {schema: {$ref: "#/components/schemas/Hook"}}}}
+        "200": {description: The hook., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Hook"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putHook
@@ -876,11 +883,12 @@ paths:
       description: It applies to the next delivery on every node. A lead may store the hooks named `team-TEAM--NAME` without the permission. Only an administrator may store a Slack hook without teams, because it can decide approvals.
       tags: [events]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/HookDefinition"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/Hook"}}}}
-        "200": {description: An identical hook already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Hook"}}}}
+        "201": {description: Saved., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Hook"}}}}
+        "200": {description: An identical hook already exists., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Hook"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteHook, summary: Delete an inbound webhook, description: Events that it has accepted are still delivered., tags: [events], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteHook, summary: Delete an inbound webhook, description: Events that it has accepted are still delivered., tags: [events], parameters: [{$ref: "#/components/parameters/IfMatch"}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
     post:
       operationId: deliverHook
       summary: Receive a webhook
@@ -1385,7 +1393,7 @@ paths:
       description: Returns how long the tenant keeps model calls, and how many expired calls have yet to be deleted.
       tags: [audit]
       responses:
-        "200": {description: The retention time and the backlog., content: {application/json: {schema: {$ref: "#/components/schemas/Retention"}}}}
+        "200": {description: The retention time and the backlog., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Retention"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putRetention
@@ -1403,8 +1411,9 @@ paths:
               required: [modelCalls]
               properties:
                 modelCalls: {type: string, example: P90D, description: "An ISO 8601 duration from `PT1S` to `P36500D` in days or smaller units, or `forever`."}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "200": {description: The retention time and the backlog., content: {application/json: {schema: {$ref: "#/components/schemas/Retention"}}}}
+        "200": {description: The retention time and the backlog., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Retention"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/audit/holds:
     get:
@@ -1485,10 +1494,11 @@ paths:
               type: object
               required: [reason]
               properties: {namespace: {type: string}, run: {type: string}, reason: {type: string}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "200": {description: The legal hold., content: {application/json: {schema: {type: object}}}}
+        "200": {description: The legal hold., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteHold, summary: Release a legal hold, description: The runs can be deleted again unless another hold covers them., tags: [audit], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteHold, summary: Release a legal hold, description: The runs can be deleted again unless another hold covers them., tags: [audit], parameters: [{$ref: "#/components/parameters/IfMatch"}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
 
   /v1/schedules:
     get:
@@ -1642,7 +1652,7 @@ paths:
       description: Returns the grant with its tool, argument schemas and expiry.
       tags: [approvals]
       responses:
-        "200": {description: The standing grant., content: {application/json: {schema: {$ref: "#/components/schemas/Grant"}}}}
+        "200": {description: The standing grant., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Grant"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putGrant
@@ -1653,11 +1663,12 @@ paths:
         user who created it.
       tags: [approvals]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/GrantDefinition"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "201": {description: The grant was saved., content: {application/json: {schema: {$ref: "#/components/schemas/Grant"}}}}
-        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Grant"}}}}
+        "201": {description: The grant was saved., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Grant"}}}}
+        "200": {description: An identical definition already exists., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Grant"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteGrant, summary: Delete a standing grant, description: Matching calls require approval again., tags: [approvals], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteGrant, summary: Delete a standing grant, description: Matching calls require approval again., tags: [approvals], parameters: [{$ref: "#/components/parameters/IfMatch"}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/me/grants:
     get:
       operationId: listMyGrants
@@ -1670,7 +1681,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
   /v1/me/grants/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
-    delete: {operationId: revokeMyGrant, summary: Revoke a standing grant that you have given, description: Requires `approval:decide`. Matching calls require approval again., tags: [approvals], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: revokeMyGrant, summary: Revoke a standing grant that you have given, description: Requires `approval:decide`. Matching calls require approval again., tags: [approvals], parameters: [{$ref: "#/components/parameters/IfMatch"}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/links/{token}:
     parameters: [{name: token, in: path, required: true, schema: {type: string}}]
     get:
@@ -1718,7 +1729,7 @@ paths:
       description: Returns the current version of the channel.
       tags: [approvals]
       responses:
-        "200": {description: The channel., content: {application/json: {schema: {$ref: "#/components/schemas/Channel"}}}}
+        "200": {description: The channel., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Channel"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putChannel
@@ -1728,11 +1739,12 @@ paths:
         decide through the channel.
       tags: [approvals]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ChannelDefinition"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "201": {description: A new version was saved., content: {application/json: {schema: {$ref: "#/components/schemas/Channel"}}}}
-        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Channel"}}}}
+        "201": {description: A new version was saved., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Channel"}}}}
+        "200": {description: An identical definition already exists., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Channel"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteChannel, summary: Delete a notification channel, description: Removes the channel's definition., tags: [approvals], parameters: [{$ref: "#/components/parameters/IfUnused"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteChannel, summary: Delete a notification channel, description: Removes the channel's definition., tags: [approvals], parameters: [{$ref: "#/components/parameters/IfUnused"}, {$ref: "#/components/parameters/IfMatch"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
 
   /v1/tools:
     get:
@@ -1752,7 +1764,7 @@ paths:
       description: Returns the current version of the tool and its health on this node.
       tags: [tools]
       responses:
-        "200": {description: The tool., content: {application/json: {schema: {$ref: "#/components/schemas/Tool"}}}}
+        "200": {description: The tool., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Tool"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putTool
@@ -1760,11 +1772,12 @@ paths:
       description: Each change creates a new version.
       tags: [tools]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ToolDefinition"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "201": {description: A new version was saved., content: {application/json: {schema: {$ref: "#/components/schemas/Tool"}}}}
-        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Tool"}}}}
+        "201": {description: A new version was saved., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Tool"}}}}
+        "200": {description: An identical definition already exists., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Tool"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteTool, summary: Delete a tool, description: Removes the tool's definition., tags: [tools], parameters: [{$ref: "#/components/parameters/IfUnused"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteTool, summary: Delete a tool, description: Removes the tool's definition., tags: [tools], parameters: [{$ref: "#/components/parameters/IfUnused"}, {$ref: "#/components/parameters/IfMatch"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/tools/{name}/call:
     parameters: [{$ref: "#/components/parameters/Name"}]
     post:
@@ -1821,7 +1834,7 @@ paths:
       description: Returns the service with its uploaded `document`, or with its `url` and `documentDigest`. PUT accepts the response.
       tags: [tools]
       responses:
-        "200": {description: The service., content: {application/json: {schema: {$ref: "#/components/schemas/OpenApiService"}}}}
+        "200": {description: The service., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/OpenApiService"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putOpenApiService
@@ -1831,11 +1844,12 @@ paths:
         service keeps its document unless the request has a `document`, another `url` or another `documentDigest`.
       tags: [tools]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/OpenApiServiceDefinition"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "200": {description: Unchanged., content: {application/json: {schema: {$ref: "#/components/schemas/OpenApiService"}}}}
-        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/OpenApiService"}}}}
+        "200": {description: Unchanged., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/OpenApiService"}}}}
+        "201": {description: Saved., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/OpenApiService"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteOpenApiService, summary: Delete an OpenAPI service, description: Deletes the service and its tools., tags: [tools], parameters: [{$ref: "#/components/parameters/IfUnused"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteOpenApiService, summary: Delete an OpenAPI service, description: Deletes the service and its tools., tags: [tools], parameters: [{$ref: "#/components/parameters/IfUnused"}, {$ref: "#/components/parameters/IfMatch"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/mcp-servers:
     get:
       operationId: listMcpServers
@@ -1853,7 +1867,7 @@ paths:
       description: Returns the server, the items that it offers, and changes that have not been accepted.
       tags: [mcp]
       responses:
-        "200": {description: The MCP server., content: {application/json: {schema: {$ref: "#/components/schemas/McpServer"}}}}
+        "200": {description: The MCP server., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/McpServer"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putMcpServer
@@ -1863,10 +1877,11 @@ paths:
         accepted automatically. Later changes are blocked until they are accepted.
       tags: [mcp]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/McpServerDefinition"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "200": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/McpServer"}}}}
+        "200": {description: Saved., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/McpServer"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteMcpServer, summary: Remove an MCP server, description: Removes the server and its tools., tags: [mcp], parameters: [{$ref: "#/components/parameters/IfUnused"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteMcpServer, summary: Remove an MCP server, description: Removes the server and its tools., tags: [mcp], parameters: [{$ref: "#/components/parameters/IfUnused"}, {$ref: "#/components/parameters/IfMatch"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/mcp-servers/{name}/accept:
     parameters: [{$ref: "#/components/parameters/Name"}]
     post:
@@ -1900,7 +1915,7 @@ paths:
       description: Returns the current version of the toolset.
       tags: [mcp]
       responses:
-        "200": {description: The toolset., content: {application/json: {schema: {$ref: "#/components/schemas/Toolset"}}}}
+        "200": {description: The toolset., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Toolset"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putToolset
@@ -1908,11 +1923,12 @@ paths:
       description: Defines the tools that `/mcp/toolsets/NAME` offers. A toolset grants no permission.
       tags: [mcp]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ToolsetDefinition"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/Toolset"}}}}
-        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Toolset"}}}}
+        "201": {description: Saved., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Toolset"}}}}
+        "200": {description: An identical definition already exists., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Toolset"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteToolset, summary: Delete a toolset, description: Removes the address. The tools remain., tags: [mcp], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteToolset, summary: Delete a toolset, description: Removes the address. The tools remain., tags: [mcp], parameters: [{$ref: "#/components/parameters/IfMatch"}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /mcp/{server}:
     parameters: [{name: server, in: path, required: true, schema: {type: string}}]
     post:
@@ -2111,11 +2127,11 @@ paths:
       description: Returns the current version of the rule.
       tags: [guardrails]
       responses:
-        "200": {description: The taint rule., content: {application/json: {schema: {$ref: "#/components/schemas/TaintRule"}}}}
+        "200": {description: The taint rule., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/TaintRule"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putTaintRule
-      parameters: [{$ref: "#/components/parameters/AllowMissing"}]
+      parameters: [{$ref: "#/components/parameters/AllowMissing"}, {$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       summary: Create or update a taint rule
       description: >-
         Sets the action for calls that are influenced by untrusted content and for calls that violate the rule of two. Among all
@@ -2123,10 +2139,10 @@ paths:
       tags: [guardrails]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/TaintRuleDefinition"}}}}
       responses:
-        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/TaintRule"}}}}
-        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/TaintRule"}}}}
+        "201": {description: Saved., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/TaintRule"}}}}
+        "200": {description: An identical definition already exists., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/TaintRule"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteTaintRule, summary: Delete a taint rule, description: Other matching rules and the tools' own settings still apply., tags: [guardrails], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteTaintRule, summary: Delete a taint rule, description: Other matching rules and the tools' own settings still apply., tags: [guardrails], parameters: [{$ref: "#/components/parameters/IfMatch"}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/guardrails:
     get:
       operationId: listGuardrails
@@ -2145,20 +2161,20 @@ paths:
       description: Returns the current version of the guardrail.
       tags: [guardrails]
       responses:
-        "200": {description: The guardrail., content: {application/json: {schema: {$ref: "#/components/schemas/Guardrail"}}}}
+        "200": {description: The guardrail., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Guardrail"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putGuardrail
-      parameters: [{$ref: "#/components/parameters/AllowMissing"}]
+      parameters: [{$ref: "#/components/parameters/AllowMissing"}, {$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       summary: Create or update a guardrail
       description: Defines the detectors that inspect messages, arguments, results and replies, and the action for each finding.
       tags: [guardrails]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/GuardrailDefinition"}}}}
       responses:
-        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/Guardrail"}}}}
-        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Guardrail"}}}}
+        "201": {description: Saved., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Guardrail"}}}}
+        "200": {description: An identical definition already exists., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Guardrail"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteGuardrail, summary: Delete a guardrail, description: Its checks are no longer applied., tags: [guardrails], parameters: [{$ref: "#/components/parameters/IfUnused"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteGuardrail, summary: Delete a guardrail, description: Its checks are no longer applied., tags: [guardrails], parameters: [{$ref: "#/components/parameters/IfUnused"}, {$ref: "#/components/parameters/IfMatch"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
 
   /v1/agents:
     get:
@@ -2178,7 +2194,7 @@ paths:
       description: Returns the current version of the agent's definition.
       tags: [agents]
       responses:
-        "200": {description: The agent., content: {application/json: {schema: {$ref: "#/components/schemas/Agent"}}}}
+        "200": {description: The agent., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Agent"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putAgent
@@ -2186,11 +2202,12 @@ paths:
       description: Each change creates a new version.
       tags: [agents]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AgentDefinition"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "201": {description: A new version was saved., content: {application/json: {schema: {$ref: "#/components/schemas/Agent"}}}}
-        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Agent"}}}}
+        "201": {description: A new version was saved., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Agent"}}}}
+        "200": {description: An identical definition already exists., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Agent"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteAgent, summary: Delete an agent, description: Removes the agent's definition., tags: [agents], parameters: [{$ref: "#/components/parameters/IfUnused"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteAgent, summary: Delete an agent, description: Removes the agent's definition., tags: [agents], parameters: [{$ref: "#/components/parameters/IfUnused"}, {$ref: "#/components/parameters/IfMatch"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/agents/{name}/versions:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get:
@@ -2299,11 +2316,11 @@ paths:
       summary: Roll back an agent
       description: Saves the definition of an earlier version as a new version, with the permissions and checks of a PUT. It also restores a deleted agent.
       tags: [agents]
-      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}, {$ref: "#/components/parameters/IfMatch"}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [version], properties: {version: {type: [string, integer]}}}}}}
       responses:
-        "201": {description: A new version was saved., content: {application/json: {schema: {$ref: "#/components/schemas/RestoredAgent"}}}}
-        "200": {description: The current version already has this definition., content: {application/json: {schema: {$ref: "#/components/schemas/RestoredAgent"}}}}
+        "201": {description: A new version was saved., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/RestoredAgent"}}}}
+        "200": {description: The current version already has this definition., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/RestoredAgent"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions:
     parameters: [{$ref: "#/components/parameters/Name"}]
@@ -2494,7 +2511,7 @@ paths:
       tags: [suites]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: A page of suites., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Suite"}}, nextCursor: {type: string}}}}}}
+        "200": {description: A page of suites., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Suite"}}, nextCursor: {type: string}, etags: {$ref: "#/components/schemas/ETags"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/suites/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
@@ -2504,7 +2521,7 @@ paths:
       description: Returns the suite's checks and the number of its cases.
       tags: [suites]
       responses:
-        "200": {description: The suite., content: {application/json: {schema: {$ref: "#/components/schemas/Suite"}}}}
+        "200": {description: The suite., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Suite"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putSuite
@@ -2523,15 +2540,17 @@ paths:
                 text: {enum: [review, unchecked], description: "With `review`, a trial passes only if its comparison has the verdict `same`. A new suite has `unchecked`."}
                 judge: {type: string, description: The model or route that decides the texts that differ. An empty text names none.}
                 exclude: {type: array, maxItems: 100, description: "The values that are not compared, such as `send_mail:/body` or `final:answer`.", items: {type: string}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "200": {description: The suite., content: {application/json: {schema: {$ref: "#/components/schemas/Suite"}}}}
-        "201": {description: The suite., content: {application/json: {schema: {$ref: "#/components/schemas/Suite"}}}}
+        "200": {description: The suite., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Suite"}}}}
+        "201": {description: The suite., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Suite"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: deleteSuite
       summary: Delete a suite
       description: Deletes the suite with its cases, its evaluations and the runs of their trials. A suite that an agent or crew requires cannot be deleted.
       tags: [suites]
+      parameters: [{$ref: "#/components/parameters/IfMatch"}]
       responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
   /v1/suites/{name}/cases:
     parameters: [{$ref: "#/components/parameters/Name"}]
@@ -2542,7 +2561,7 @@ paths:
       tags: [suites]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: A page of cases., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/SuiteCase"}}, nextCursor: {type: string}}}}}}
+        "200": {description: A page of cases., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/SuiteCase"}}, nextCursor: {type: string}, etags: {$ref: "#/components/schemas/ETags"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: addSuiteCases
@@ -2589,7 +2608,7 @@ paths:
       description: Returns the case with its input, checks and recording. The caller needs the permissions to read its source.
       tags: [suites]
       responses:
-        "200": {description: The case., content: {application/json: {schema: {$ref: "#/components/schemas/SuiteCaseContent"}}}}
+        "200": {description: The case., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/SuiteCaseContent"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putSuiteCase
@@ -2606,14 +2625,16 @@ paths:
                 input: {description: The value that an external agent is given.}
                 checks: {type: array, maxItems: 50, items: {$ref: "#/components/schemas/SuiteCheck"}}
                 standIns: {type: array, items: {type: object}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "200": {description: The case., content: {application/json: {schema: {$ref: "#/components/schemas/SuiteCaseContent"}}}}
+        "200": {description: The case., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/SuiteCaseContent"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: deleteSuiteCase
       summary: Delete a case
       description: Deletes the case and the runs of its trials.
       tags: [suites]
+      parameters: [{$ref: "#/components/parameters/IfMatch"}]
       responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
   /v1/suites/{name}/export:
     parameters: [{$ref: "#/components/parameters/Name"}]
@@ -2917,7 +2938,7 @@ paths:
       description: Returns the draft, how it differs from the live definition, and whether it can be published.
       tags: [agents]
       responses:
-        "200": {description: The draft., content: {application/json: {schema: {$ref: "#/components/schemas/Draft"}}}}
+        "200": {description: The draft., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Draft"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putAgentDraft
@@ -2925,14 +2946,16 @@ paths:
       description: Checks the definition as a PUT of the agent does, and saves it without making it live.
       tags: [agents]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AgentDefinition"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "200": {description: The draft., content: {application/json: {schema: {$ref: "#/components/schemas/Draft"}}}}
+        "200": {description: The draft., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Draft"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: deleteAgentDraft
       summary: Discard the draft of an agent
       description: The live definition stays as it is.
       tags: [agents]
+      parameters: [{$ref: "#/components/parameters/IfMatch"}]
       responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
   /v1/agents/{name}/publish:
     parameters: [{$ref: "#/components/parameters/Name"}]
@@ -2955,7 +2978,7 @@ paths:
       description: Fails with 404 if no suite is required.
       tags: [agents]
       responses:
-        "200": {description: The requirement., content: {application/json: {schema: {$ref: "#/components/schemas/RequiredSuite"}}}}
+        "200": {description: The requirement., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/RequiredSuite"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putAgentRequiredSuite
@@ -2963,14 +2986,16 @@ paths:
       description: From now on, the agent can only be changed to a definition that has passed the suite. This needs the `admin` role.
       tags: [agents]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/RequiredSuite"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "200": {description: The requirement., content: {application/json: {schema: {$ref: "#/components/schemas/RequiredSuite"}}}}
+        "200": {description: The requirement., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/RequiredSuite"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: deleteAgentRequiredSuite
       summary: Stop requiring a suite for an agent
       description: This needs the `admin` role.
       tags: [agents]
+      parameters: [{$ref: "#/components/parameters/IfMatch"}]
       responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
   /v1/drafts/crews:
     get:
@@ -2990,7 +3015,7 @@ paths:
       description: Returns the draft, how it differs from the live definition, and whether it can be published.
       tags: [crews]
       responses:
-        "200": {description: The draft., content: {application/json: {schema: {$ref: "#/components/schemas/Draft"}}}}
+        "200": {description: The draft., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Draft"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putCrewDraft
@@ -2998,14 +3023,16 @@ paths:
       description: Checks the definition as a PUT of the crew does, and saves it without making it live.
       tags: [crews]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/CrewDefinition"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "200": {description: The draft., content: {application/json: {schema: {$ref: "#/components/schemas/Draft"}}}}
+        "200": {description: The draft., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Draft"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: deleteCrewDraft
       summary: Discard the draft of a crew
       description: The live definition stays as it is.
       tags: [crews]
+      parameters: [{$ref: "#/components/parameters/IfMatch"}]
       responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
   /v1/crews/{name}/publish:
     parameters: [{$ref: "#/components/parameters/Name"}]
@@ -3028,7 +3055,7 @@ paths:
       description: Fails with 404 if no suite is required.
       tags: [crews]
       responses:
-        "200": {description: The requirement., content: {application/json: {schema: {$ref: "#/components/schemas/RequiredSuite"}}}}
+        "200": {description: The requirement., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/RequiredSuite"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putCrewRequiredSuite
@@ -3036,14 +3063,16 @@ paths:
       description: From now on, the crew can only be changed to a definition that has passed the suite. This needs the `admin` role.
       tags: [crews]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/RequiredSuite"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "200": {description: The requirement., content: {application/json: {schema: {$ref: "#/components/schemas/RequiredSuite"}}}}
+        "200": {description: The requirement., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/RequiredSuite"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: deleteCrewRequiredSuite
       summary: Stop requiring a suite for a crew
       description: This needs the `admin` role.
       tags: [crews]
+      parameters: [{$ref: "#/components/parameters/IfMatch"}]
       responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
   /v1/crews:
     get:
@@ -3053,7 +3082,7 @@ paths:
       tags: [crews]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: A page of crews., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Crew"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
+        "200": {description: A page of crews., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Crew"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/crews/{name}/sessions:
     parameters: [{$ref: "#/components/parameters/Name"}]
@@ -3243,7 +3272,7 @@ paths:
       description: Returns the current version of the crew's definition.
       tags: [crews]
       responses:
-        "200": {description: The crew., content: {application/json: {schema: {$ref: "#/components/schemas/Crew"}}}}
+        "200": {description: The crew., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Crew"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putCrew
@@ -3251,16 +3280,17 @@ paths:
       description: Compiles the crew into the next version of the workflow `crews/NAME`.
       tags: [crews]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/CrewDefinition"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "200": {description: The crew., content: {application/json: {schema: {$ref: "#/components/schemas/Crew"}}}}
-        "201": {description: The crew., content: {application/json: {schema: {$ref: "#/components/schemas/Crew"}}}}
+        "200": {description: The crew., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Crew"}}}}
+        "201": {description: The crew., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Crew"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: deleteCrew
       summary: Delete a crew
       description: Deletes all versions of the crew's workflow.
       tags: [crews]
-      parameters: [{$ref: "#/components/parameters/IfUnused"}]
+      parameters: [{$ref: "#/components/parameters/IfUnused"}, {$ref: "#/components/parameters/IfMatch"}]
       responses:
         "200": {$ref: "#/components/responses/DeletedInUse"}
         "204": {$ref: "#/components/responses/Gone"}
@@ -3373,7 +3403,7 @@ paths:
       description: Returns the sources and the indexing status of each document.
       tags: [memory]
       responses:
-        "200": {description: The knowledge base., content: {application/json: {schema: {$ref: "#/components/schemas/Knowledge"}}}}
+        "200": {description: The knowledge base., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Knowledge"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putKnowledge
@@ -3381,15 +3411,16 @@ paths:
       description: Sets the sources, which are indexed in the background.
       tags: [memory]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/KnowledgeSources"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "200": {description: The knowledge base., content: {application/json: {schema: {$ref: "#/components/schemas/Knowledge"}}}}
+        "200": {description: The knowledge base., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Knowledge"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: deleteKnowledge
       summary: Delete a knowledge base
       description: Deletes the knowledge base and all its indexed documents.
       tags: [memory]
-      parameters: [{$ref: "#/components/parameters/IfUnused"}]
+      parameters: [{$ref: "#/components/parameters/IfUnused"}, {$ref: "#/components/parameters/IfMatch"}]
       responses:
         "200": {$ref: "#/components/responses/DeletedInUse"}
         "204": {$ref: "#/components/responses/Gone"}
@@ -3402,14 +3433,16 @@ paths:
       description: Accepts text, Markdown, CSV, HTML, PDF, RTF, Office, OpenDocument, EPUB and mail files. The content decides the format, and a `charset` in the Content-Type names the encoding of a text. A document with the same name is replaced.
       tags: [memory]
       requestBody: {required: true, content: {application/octet-stream: {schema: {type: string, format: binary}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "200": {description: The document., content: {application/json: {schema: {$ref: "#/components/schemas/KnowledgeDocument"}}}}
+        "200": {description: The document., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/KnowledgeDocument"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: removeDocument
       summary: Delete an uploaded document
       description: Removes the document from the knowledge base.
       tags: [memory]
+      parameters: [{$ref: "#/components/parameters/IfMatch"}]
       responses:
         "204": {$ref: "#/components/responses/Gone"}
         default: {$ref: "#/components/responses/Problem"}
@@ -3424,7 +3457,7 @@ paths:
       tags: [budgets]
       parameters: [{$ref: "#/components/parameters/BudgetsMine"}, {$ref: "#/components/parameters/BudgetsTeam"}, {$ref: "#/components/parameters/BudgetsPerson"}, {name: low, in: query, description: "Lists only the budgets of teams that are low or exhausted now, with those counters. A page may be empty although more follow.", schema: {type: boolean}}, {$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: A page of budgets., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Budget"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
+        "200": {description: A page of budgets., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Budget"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/budgets/{name}:
     parameters: [{name: name, in: path, required: true, description: "The name of a stored budget. `team:TEAM` and `team:TEAM:member:PERIOD` can only be read.", schema: {type: string}}]
@@ -3435,7 +3468,7 @@ paths:
       tags: [budgets]
       parameters: [{$ref: "#/components/parameters/BudgetsMine"}, {$ref: "#/components/parameters/BudgetsTeam"}, {$ref: "#/components/parameters/BudgetsPerson"}]
       responses:
-        "200": {description: The budget., content: {application/json: {schema: {$ref: "#/components/schemas/Budget"}}}}
+        "200": {description: The budget., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Budget"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putBudget
@@ -3446,11 +3479,12 @@ paths:
         outcome stays counted, a model call with an estimate. When the limit is reached, a call fails with 429 or waits.
       tags: [budgets]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Budget"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "201": {description: A new version was saved., content: {application/json: {schema: {$ref: "#/components/schemas/Budget"}}}}
-        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Budget"}}}}
+        "201": {description: A new version was saved., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Budget"}}}}
+        "200": {description: An identical definition already exists., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Budget"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteBudget, summary: Delete a budget, description: Deletes the budget and its recorded usage., tags: [budgets], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteBudget, summary: Delete a budget, description: Deletes the budget and its recorded usage., tags: [budgets], parameters: [{$ref: "#/components/parameters/IfMatch"}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/budgets/{name}/corrections:
     parameters: [{name: name, in: path, required: true, description: "The name of a stored budget or of a team's budget.", schema: {type: string}}]
     post:
@@ -3725,19 +3759,19 @@ paths:
       parameters: [{name: tenant, in: query, schema: {type: string}}]
       responses: {"200": {description: A JWK set., content: {application/json: {schema: {type: object}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/teams:
-    get: {operationId: listTeams, summary: List teams, description: "A caller without `admin:team:read` gets its own teams.", tags: [people], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of teams., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Team"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    get: {operationId: listTeams, summary: List teams, description: "A caller without `admin:team:read` gets its own teams.", tags: [people], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of teams., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Team"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/teams/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
-    get: {operationId: getTeam, summary: Get a team, description: "A caller without `admin:team:read` finds only its own teams.", tags: [people], responses: {"200": {description: The team., content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    get: {operationId: getTeam, summary: Get a team, description: "A caller without `admin:team:read` finds only its own teams.", tags: [people], responses: {"200": {description: The team., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}}, default: {$ref: "#/components/responses/Problem"}}}
     put:
       operationId: putTeam
       summary: Create or update a team
       description: A lead of the team may change `members`, `memberBudget` and `allowances`, and must send the other fields unchanged.
       tags: [people]
-      parameters: [{name: keepLeadChanges, in: query, description: "Keeps the members and amounts that a lead was the last to change, with a warning for each.", schema: {type: boolean}}]
+      parameters: [{name: keepLeadChanges, in: query, description: "Keeps the members and amounts that a lead was the last to change, with a warning for each.", schema: {type: boolean}}, {$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}}
-      responses: {"200": {description: The team., content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}}, "201": {description: The team., content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}}, default: {$ref: "#/components/responses/Problem"}}
-    delete: {operationId: deleteTeam, summary: Delete a team, description: "Members lose the team's models and tools, and people's keys that the team pays for stop working. The deletion is refused with 409 while the team owns definitions, or a policy, a guardrail or a freeze names it, unless it is confirmed.", tags: [people], parameters: [{name: confirm, in: query, description: Deletes the team despite its definitions and rules., schema: {type: boolean}}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+      responses: {"200": {description: The team., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}}, "201": {description: The team., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}}, default: {$ref: "#/components/responses/Problem"}}
+    delete: {operationId: deleteTeam, summary: Delete a team, description: "Members lose the team's models and tools, and people's keys that the team pays for stop working. The deletion is refused with 409 while the team owns definitions, or a policy, a guardrail or a freeze names it, unless it is confirmed.", tags: [people], parameters: [{name: confirm, in: query, description: Deletes the team despite its definitions and rules., schema: {type: boolean}}, {$ref: "#/components/parameters/IfMatch"}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/people:
     get:
       operationId: listPeople
@@ -3825,7 +3859,7 @@ paths:
         "201": {description: The revocation., content: {application/json: {schema: {$ref: "#/components/schemas/Revocation"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/roles:
-    get: {operationId: listRoles, summary: List roles, description: Lists the roles that are used for role-based access control (RBAC)., tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of roles., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Role"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    get: {operationId: listRoles, summary: List roles, description: Lists the roles that are used for role-based access control (RBAC)., tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of roles., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Role"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/resources/schema:
     get:
       operationId: getResourceSchema
@@ -3907,14 +3941,15 @@ paths:
       summary: Get the owner of a definition
       description: It requires the permission to read the definition. The name of a deleted definition keeps its owner.
       tags: [governance]
-      responses: {"200": {description: The ownership., content: {application/json: {schema: {$ref: "#/components/schemas/Ownership"}}}}, default: {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: The ownership., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Ownership"}}}}, default: {$ref: "#/components/responses/Problem"}}
     put:
       operationId: putDefinitionOwner
       summary: Share or transfer a definition
       description: It requires the permission to change the definition. While teams are separated, only an administrator can give it to a team of which the caller is no member.
       tags: [governance]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Ownership"}}}}
-      responses: {"200": {description: The new ownership., content: {application/json: {schema: {$ref: "#/components/schemas/Ownership"}}}}, default: {$ref: "#/components/responses/Problem"}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
+      responses: {"200": {description: The new ownership., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Ownership"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/owners/workflow/{namespace}/{name}:
     parameters:
       - {name: namespace, in: path, required: true, schema: {type: string}}
@@ -3924,14 +3959,15 @@ paths:
       summary: Get the owner of a workflow
       description: It requires the permission to read the definition. The name of a deleted definition keeps its owner.
       tags: [governance]
-      responses: {"200": {description: The ownership., content: {application/json: {schema: {$ref: "#/components/schemas/Ownership"}}}}, default: {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: The ownership., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Ownership"}}}}, default: {$ref: "#/components/responses/Problem"}}
     put:
       operationId: putWorkflowOwner
       summary: Share or transfer a workflow
       description: It requires the permission to change the definition. While teams are separated, only an administrator can give it to a team of which the caller is no member.
       tags: [governance]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Ownership"}}}}
-      responses: {"200": {description: The new ownership., content: {application/json: {schema: {$ref: "#/components/schemas/Ownership"}}}}, default: {$ref: "#/components/responses/Problem"}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
+      responses: {"200": {description: The new ownership., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Ownership"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/references:
     get:
       operationId: listReferences
@@ -3960,40 +3996,41 @@ paths:
       summary: Get the access settings
       description: Returns the tenant's access settings. Requires `admin:role:read`.
       tags: [governance]
-      responses: {"200": {description: The settings., content: {application/json: {schema: {$ref: "#/components/schemas/AccessSettings"}}}}, default: {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: The settings., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/AccessSettings"}}}}, default: {$ref: "#/components/responses/Problem"}}
     put:
       operationId: putAccessSettings
       summary: Change the access settings
       description: Switches the safe defaults, the default role `member` or the separation of teams on or off. An absent field keeps its value. Requires `admin:role:write`, and takes effect on every node within 2 s.
       tags: [governance]
-      parameters: [{name: dryRun, in: query, description: "Changes nothing, and lists the keys whose calls and changes of the last 30 days would have been refused.", schema: {type: boolean}}]
+      parameters: [{name: dryRun, in: query, description: "Changes nothing, and lists the keys whose calls and changes of the last 30 days would have been refused.", schema: {type: boolean}}, {$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AccessSettings"}}}}
-      responses: {"200": {description: The settings., content: {application/json: {schema: {$ref: "#/components/schemas/AccessSettings"}}}}, default: {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: The settings., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/AccessSettings"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/roles/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
-    get: {operationId: getRole, summary: Get a role, description: Returns the current version of the role., tags: [governance], responses: {"200": {description: The role., content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    get: {operationId: getRole, summary: Get a role, description: Returns the current version of the role., tags: [governance], responses: {"200": {description: The role., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, default: {$ref: "#/components/responses/Problem"}}}
     put:
       operationId: putRole
       summary: Create or update a role
       description: Each change creates a new version and takes effect on every node within 2 s.
       tags: [governance]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}
-      responses: {"200": {description: The role., content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, "201": {description: The role., content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, default: {$ref: "#/components/responses/Problem"}}
-    delete: {operationId: deleteRole, summary: Delete a role, description: Principals with the role lose the permissions that it granted. An exclusive role still keeps them from being members by default. A deletion that can give somebody more rights is refused with 409 unless it is confirmed., tags: [governance], parameters: [{$ref: "#/components/parameters/IfUnused"}, {name: confirm, in: query, description: Deletes the role even if that restores the wide member default or keeps policies from matching its members., schema: {type: boolean}}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
+      responses: {"200": {description: The role., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, "201": {description: The role., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Role"}}}}, default: {$ref: "#/components/responses/Problem"}}
+    delete: {operationId: deleteRole, summary: Delete a role, description: Principals with the role lose the permissions that it granted. An exclusive role still keeps them from being members by default. A deletion that can give somebody more rights is refused with 409 unless it is confirmed., tags: [governance], parameters: [{$ref: "#/components/parameters/IfUnused"}, {name: confirm, in: query, description: Deletes the role even if that restores the wide member default or keeps policies from matching its members., schema: {type: boolean}}, {$ref: "#/components/parameters/IfMatch"}], responses: {"200": {$ref: "#/components/responses/DeletedInUse"}, "204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/policies:
-    get: {operationId: listPolicies, summary: List policies, description: "Policies allow tool calls, deny them or require approval.", tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of policies., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/StoredPolicy"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    get: {operationId: listPolicies, summary: List policies, description: "Policies allow tool calls, deny them or require approval.", tags: [governance], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of policies., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/StoredPolicy"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/policies/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
-    get: {operationId: getPolicy, summary: Get a policy, description: Returns the current version of the policy., tags: [governance], responses: {"200": {description: The policy., content: {application/json: {schema: {$ref: "#/components/schemas/StoredPolicy"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    get: {operationId: getPolicy, summary: Get a policy, description: Returns the current version of the policy., tags: [governance], responses: {"200": {description: The policy., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/StoredPolicy"}}}}, default: {$ref: "#/components/responses/Problem"}}}
     put:
       operationId: putPolicy
-      parameters: [{$ref: "#/components/parameters/AllowMissing"}]
+      parameters: [{$ref: "#/components/parameters/AllowMissing"}, {$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       summary: Create or update a policy
       description: Each change creates a new version and takes effect on every node within 2 s. A lead may store the policies named `team-TEAM--NAME` without the permission.
       tags: [governance]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Policy"}}}}
-      responses: {"200": {description: The policy., content: {application/json: {schema: {$ref: "#/components/schemas/StoredPolicy"}}}}, "201": {description: The policy., content: {application/json: {schema: {$ref: "#/components/schemas/StoredPolicy"}}}}, default: {$ref: "#/components/responses/Problem"}}
-    delete: {operationId: deletePolicy, summary: Delete a policy, description: Its rules no longer apply. Its version history is kept., tags: [governance], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+      responses: {"200": {description: The policy., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/StoredPolicy"}}}}, "201": {description: The policy., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/StoredPolicy"}}}}, default: {$ref: "#/components/responses/Problem"}}
+    delete: {operationId: deletePolicy, summary: Delete a policy, description: Its rules no longer apply. Its version history is kept., tags: [governance], parameters: [{$ref: "#/components/parameters/IfMatch"}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/policies/{name}/versions:
     parameters: [{$ref: "#/components/parameters/Name"}]
     get:
@@ -4158,7 +4195,7 @@ paths:
       description: No operation returns the value or a digest of it.
       tags: [secrets]
       responses:
-        "200": {description: The secret., content: {application/json: {schema: {$ref: "#/components/schemas/Secret"}}}}
+        "200": {description: The secret., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Secret"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putSecret
@@ -4166,16 +4203,17 @@ paths:
       description: Encrypts the value and destroys the previous one. It is refused with 409 if the gateway's settings define this name, or if the gateway has no master key. A lead may list, store and delete the secrets named `team-TEAM--NAME` without the permission.
       tags: [secrets]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/SecretInput"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/Secret"}}}}
-        "200": {description: The secret already has this value., content: {application/json: {schema: {$ref: "#/components/schemas/Secret"}}}}
+        "201": {description: Saved., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Secret"}}}}
+        "200": {description: The secret already has this value., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Secret"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: deleteSecret
       summary: Delete a secret
       description: Destroys the encrypted value and its key.
       tags: [secrets]
-      parameters: [{$ref: "#/components/parameters/ConfirmInUse"}, {$ref: "#/components/parameters/IfUnused"}]
+      parameters: [{$ref: "#/components/parameters/ConfirmInUse"}, {$ref: "#/components/parameters/IfUnused"}, {$ref: "#/components/parameters/IfMatch"}]
       responses:
         "200": {$ref: "#/components/responses/DeletedInUse"}
         "204": {$ref: "#/components/responses/Gone"}
@@ -4198,7 +4236,7 @@ paths:
       description: Returns the tools that may use the credential.
       tags: [secrets]
       responses:
-        "200": {description: The reservation., content: {application/json: {schema: {$ref: "#/components/schemas/Reservation"}}}}
+        "200": {description: The reservation., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Reservation"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putReservation
@@ -4206,11 +4244,12 @@ paths:
       description: The name is that of a secret, a credential in the settings or a data source. All other tools and all workflows lose it at once, and the warnings name them. A lead may reserve the secrets named `team-TEAM--NAME` without the permission.
       tags: [secrets]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ReservationDefinition"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/Reservation"}}}}
-        "200": {description: An identical reservation already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Reservation"}}}}
+        "201": {description: Saved., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Reservation"}}}}
+        "200": {description: An identical reservation already exists., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Reservation"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deleteReservation, summary: Delete a reservation, description: Other definitions can use the credential again., tags: [secrets], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteReservation, summary: Delete a reservation, description: Other definitions can use the credential again., tags: [secrets], parameters: [{$ref: "#/components/parameters/IfMatch"}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/price-lists:
     get:
       operationId: listPriceLists
@@ -4229,7 +4268,7 @@ paths:
       description: Returns the current version of the list.
       tags: [models]
       responses:
-        "200": {description: The price list., content: {application/json: {schema: {$ref: "#/components/schemas/PriceList"}}}}
+        "200": {description: The price list., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/PriceList"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putPriceList
@@ -4237,11 +4276,12 @@ paths:
       description: The name is that of a provider or of a kind. The prices take precedence over the shipped ones, and yield to a provider's own.
       tags: [models]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/PriceList"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/PriceList"}}}}
-        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/PriceList"}}}}
+        "201": {description: Saved., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/PriceList"}}}}
+        "200": {description: An identical definition already exists., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/PriceList"}}}}
         default: {$ref: "#/components/responses/Problem"}
-    delete: {operationId: deletePriceList, summary: Delete a price list, description: The shipped prices apply again., tags: [models], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deletePriceList, summary: Delete a price list, description: The shipped prices apply again., tags: [models], parameters: [{$ref: "#/components/parameters/IfMatch"}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/provider-kinds:
     get:
       operationId: listProviderKinds
@@ -4269,7 +4309,7 @@ paths:
       description: Returns the current version of the provider.
       tags: [models]
       responses:
-        "200": {description: The provider., content: {application/json: {schema: {$ref: "#/components/schemas/Provider"}}}}
+        "200": {description: The provider., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Provider"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putProvider
@@ -4277,16 +4317,17 @@ paths:
       description: Its models can be called at once as `NAME/MODEL`. The egress rules must allow its address. It is refused with 409 if the gateway's settings configure this name. Requires the `admin` role.
       tags: [models]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Provider"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/Provider"}}}}
-        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Provider"}}}}
+        "201": {description: Saved., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Provider"}}}}
+        "200": {description: An identical definition already exists., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Provider"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: deleteProvider
       summary: Delete a model provider
       description: Removes the provider and keeps its secret.
       tags: [models]
-      parameters: [{$ref: "#/components/parameters/ConfirmInUse"}, {$ref: "#/components/parameters/IfUnused"}]
+      parameters: [{$ref: "#/components/parameters/ConfirmInUse"}, {$ref: "#/components/parameters/IfUnused"}, {$ref: "#/components/parameters/IfMatch"}]
       responses:
         "200": {$ref: "#/components/responses/DeletedInUse"}
         "204": {$ref: "#/components/responses/Gone"}
@@ -4321,7 +4362,7 @@ paths:
       description: Returns the current version of the route.
       tags: [models]
       responses:
-        "200": {description: The model route., content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoute"}}}}
+        "200": {description: The model route., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoute"}}}}
         default: {$ref: "#/components/responses/Problem"}
     put:
       operationId: putModelRoute
@@ -4329,16 +4370,17 @@ paths:
       description: Defines a named list of models. Requires the `admin` role.
       tags: [models]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoute"}}}}
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       responses:
-        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoute"}}}}
-        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoute"}}}}
+        "201": {description: Saved., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoute"}}}}
+        "200": {description: An identical definition already exists., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/ModelRoute"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: deleteModelRoute
       summary: Delete a model route
       description: Removes the route's definition.
       tags: [models]
-      parameters: [{$ref: "#/components/parameters/IfUnused"}]
+      parameters: [{$ref: "#/components/parameters/IfUnused"}, {$ref: "#/components/parameters/IfMatch"}]
       responses:
         "200": {$ref: "#/components/responses/DeletedInUse"}
         "204": {$ref: "#/components/responses/Gone"}
@@ -4995,6 +5037,8 @@ components:
     JobWait: {name: Signalbox-Wait, in: header, description: "How long to hold the request while a tool call in it is pending, in seconds or as a duration, up to 24 hours. With `0`, the model sees the pending result. The query parameter `wait` has the same effect.", schema: {type: string, default: PT90M}}
     Process: {name: Signalbox-Process, in: header, description: An identifier that the client process generates each time it starts., schema: {type: string}}
     Skill: {name: skill, in: path, required: true, description: "An agent's name, `crew.NAME` or `workflow.NAMESPACE.NAME`.", schema: {type: string}}
+    IfMatch: {name: If-Match, in: header, description: "Makes the change only if the stored resource has one of these entity tags, or with `*` if it exists. Otherwise the response is 412.", schema: {type: string}}
+    IfNoneMatch: {name: If-None-Match, in: header, description: "With `*`, only creates the resource. If it exists, the response is 412.", schema: {type: string}}
     IdempotencyKey: {name: Idempotency-Key, in: header, schema: {type: string, minLength: 1, maxLength: 256}}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 50}}
     Cursor: {name: cursor, in: query, description: The `nextCursor` value from the previous page., schema: {type: string}}
@@ -5009,6 +5053,8 @@ components:
     ChangeAfter: {name: after, in: query, description: "The cursor of an earlier response. The request then waits up to 20 seconds for a change.", schema: {type: string}}
     RunId: {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Name"}}
     TrialNumber: {name: trial, in: path, required: true, schema: {type: integer, minimum: 1}}
+  headers:
+    ETag: {description: "Names this version of the resource, for `If-Match`.", schema: {type: string}}
   requestBodies:
     Reason: {content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}}
   responses:
@@ -5036,8 +5082,8 @@ components:
     Problem:
       description: >-
         An error: 400 malformed request, 401 missing or invalid credential, 403 not permitted, 404 not found or not visible, 405
-        wrong method, 409 conflict with the current state, 413 too large, 415 wrong media type, 422 well-formed but invalid, 429
-        limit reached, 500 internal error, 503 not ready.
+        wrong method, 409 conflict with the current state, 412 failed precondition, 413 too large, 415 wrong media type, 422
+        well-formed but invalid, 429 limit reached, 500 internal error, 503 not ready.
       headers:
         Retry-After: {description: The number of seconds to wait before retrying. Sent with 429 and 503., schema: {type: integer}}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
@@ -5054,6 +5100,7 @@ components:
         text/html: {schema: {type: string}}
         application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}
   schemas:
+    ETags: {type: object, description: "The entity tag of each stored item, by its name or ID.", additionalProperties: {type: string}}
     # Add schemas at the end. The Python SDK names nested types in order, so an earlier one would rename released types.
     ModelRequest:
       type: object
@@ -5088,7 +5135,7 @@ components:
     SecretPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/Secret"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Secret"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}
     Provider:
       type: object
       required: [kind]
@@ -5159,11 +5206,11 @@ components:
     PriceListPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/PriceList"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/PriceList"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}
     ProviderPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/Provider"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Provider"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}
     ProviderKindList:
       type: object
       required: [items]
@@ -5232,7 +5279,7 @@ components:
     ModelRoutePage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/ModelRoute"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/ModelRoute"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}
     Me:
       type: object
       required: [principal, name, tenant, roles, permissions, localAdmin, operator, administrator, auditor, separation, teams]
@@ -6367,7 +6414,7 @@ components:
     GrantPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/Grant"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Grant"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}
     ChannelDefinition:
       type: object
       required: [kind, config]
@@ -6396,7 +6443,7 @@ components:
     ChannelPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/Channel"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Channel"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}
     DeadLetter:
       type: object
       required: [id, kind, at, attempts, reason, run, body]
@@ -6558,6 +6605,7 @@ components:
       required: [items]
       properties:
         items: {type: array, items: {$ref: "#/components/schemas/OpenApiService"}}
+        etags: {$ref: "#/components/schemas/ETags"}
         nextCursor: {type: string}
     OpenApiPreview:
       type: object
@@ -6699,7 +6747,7 @@ components:
     HookPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/Hook"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Hook"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}
     ReservationDefinition:
       type: object
       required: [tools]
@@ -6710,7 +6758,7 @@ components:
     ReservationPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/Reservation"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Reservation"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}
     UnsafeState:
       type: object
       required: [code, detail, remedy, subjects, omitted]
@@ -6736,11 +6784,11 @@ components:
     ToolsetPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/Toolset"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Toolset"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}
     McpServerPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/McpServer"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/McpServer"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}
     Stamp:
       type: object
       required: [name, version, digest, createdAt]
@@ -6801,7 +6849,7 @@ components:
     ToolPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/Tool"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Tool"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}
     JobTask:
       type: object
       required: [name, run, entryPoint, status, failures, waitingFor]
@@ -7105,7 +7153,7 @@ components:
     TaintRulePage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/TaintRule"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/TaintRule"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}
     GuardrailDefinition:
       type: object
       required: [checks]
@@ -7176,7 +7224,7 @@ components:
     GuardrailPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/Guardrail"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Guardrail"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}
     Pending:
       type: object
       required: [run, status, waitingFor]
@@ -7594,7 +7642,7 @@ components:
     AgentPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/Agent"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Agent"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}, etags: {$ref: "#/components/schemas/ETags"}}
     Session:
       type: object
       required: [agent, session, status, transcript, usage]
@@ -7903,6 +7951,7 @@ components:
       required: [items]
       properties:
         nextCursor: {type: string}
+        etags: {$ref: "#/components/schemas/ETags"}
         items:
           type: array
           items:
@@ -7927,6 +7976,7 @@ components:
         encoding: {type: string, description: The encoding of a text format.}
         encodingDetected: {type: boolean, description: Whether the encoding was inferred from the statistics of the bytes.}
         skipped: {type: array, description: The parts of the document that are not indexed., items: {$ref: "#/components/schemas/SkippedPart"}}
+        etag: {type: string, description: The entity tag of the document.}
         outdated: {type: boolean, description: Whether an earlier version's reader made the passages. An upload must then be sent again.}
     Budget:
       type: object

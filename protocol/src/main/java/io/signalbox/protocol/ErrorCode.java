@@ -52,6 +52,10 @@ public enum ErrorCode {
       Category.REQUESTS,
       "The request conflicts with the current state of the resource.",
       "Read the resource again and adapt the request."),
+  PRECONDITION_FAILED(
+      Category.REQUESTS,
+      "The stored resource is not the version that `If-Match` or `If-None-Match` asks for.",
+      "Read the resource again, and repeat the change with its new `ETag`."),
   LIMIT_EXCEEDED(
       Category.REQUESTS,
       "A configured limit on a size, a count or a nesting depth is exceeded.",
@@ -575,6 +579,7 @@ public enum ErrorCode {
       case 404 -> NOT_FOUND;
       case 405 -> METHOD_NOT_ALLOWED;
       case 409 -> CONFLICT;
+      case 412 -> PRECONDITION_FAILED;
       case 413 -> REQUEST_TOO_LARGE;
       case 415 -> UNSUPPORTED_MEDIA_TYPE;
       case 422 -> INVALID_REQUEST;

@@ -47,17 +47,21 @@ record DraftRoutes(String kind, DraftService drafts, SuiteStore suites, InstantS
         HttpEndpoint.get(root() + "/draft", call -> describe(call, drafts.require(key(call))))
             .requires(permission + ":read", OwnerRule.DEFINITION),
         HttpEndpoint.put(root() + "/draft", Urgency.ORDINARY, this::put)
-            .requires(permission + ":write", OwnerRule.DEFINITION_DRAFT),
+            .requires(permission + ":write", OwnerRule.DEFINITION_DRAFT)
+            .conditional(DefinitionDraft.KIND),
         HttpEndpoint.delete(root() + "/draft", Urgency.ORDINARY, this::discard)
-            .requires(permission + ":write", OwnerRule.DEFINITION),
+            .requires(permission + ":write", OwnerRule.DEFINITION)
+            .conditional(DefinitionDraft.KIND),
         HttpEndpoint.post(root() + "/publish", Urgency.ORDINARY, this::publish)
             .requires(permission + ":write", OwnerRule.DEFINITION_SHOW),
         HttpEndpoint.get(root() + "/required-suite", this::getRequirement)
             .requires(permission + ":read", OwnerRule.DEFINITION),
         HttpEndpoint.put(root() + "/required-suite", Urgency.ORDINARY, this::putRequirement)
-            .requires("admin:suite:write", OwnerRule.DEFINITION),
+            .requires("admin:suite:write", OwnerRule.DEFINITION)
+            .conditional(DraftStore.REQUIREMENT),
         HttpEndpoint.delete(root() + "/required-suite", Urgency.ORDINARY, this::deleteRequirement)
-            .requires("admin:suite:write", OwnerRule.DEFINITION));
+            .requires("admin:suite:write", OwnerRule.DEFINITION)
+            .conditional(DraftStore.REQUIREMENT));
   }
 
   private String root() {
@@ -110,7 +114,7 @@ record DraftRoutes(String kind, DraftService drafts, SuiteStore suites, InstantS
         .addAll(readiness.requirements().stream().map(DraftRoutes::toJson).toList());
     Optional<String> obstacle = findLostChange(draft, live).or(readiness::obstacle);
     obstacle.ifPresent(it -> json.put("detail", it));
-    return ApiResponse.ok(json.put("publishable", obstacle.isEmpty()));
+    return ApiResponse.ok(json.put("publishable", obstacle.isEmpty())).withEtag(draft.etag());
   }
 
   private static ObjectNode toJson(PublicationGate.RequirementStatus status) {
@@ -162,8 +166,8 @@ record DraftRoutes(String kind, DraftService drafts, SuiteStore suites, InstantS
   }
 
   private ApiResponse getRequirement(ApiCall call) {
-    return ApiResponse.ok(
-        drafts.store().findRequirement(key(call)).orElseThrow(this::noRequirement));
+    var requirement = drafts.store().findRequirement(key(call)).orElseThrow(this::noRequirement);
+    return ApiResponse.ok(requirement).withEtag(DraftStore.etagOf(requirement));
   }
 
   private ApiResponse putRequirement(ApiCall call) {
@@ -191,7 +195,7 @@ record DraftRoutes(String kind, DraftService drafts, SuiteStore suites, InstantS
           "The suite lacks text: review, so a draft that changes the meaning of a text can pass it. Run: signalbox suites set %s --text review"
               .formatted(requirement.suite()));
     }
-    return ApiResponse.ok(json);
+    return ApiResponse.ok(json).withEtag(DraftStore.etagOf(requirement));
   }
 
   private static void warn(ObjectNode json, String message) {

@@ -1,6 +1,7 @@
 package io.signalbox.http.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Streams;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.BrowserGrant;
@@ -8,6 +9,7 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.trace.SpanId;
@@ -17,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
@@ -54,6 +57,8 @@ public record ApiCall(
   /** The change that an administrative request makes. */
   public static final AttributeKey<AuditTrail.PendingChange> CHANGE =
       AttributeKey.create("change", AuditTrail.PendingChange.class);
+
+  private static final Set<String> CHANGES = Set.of("PUT", "PATCH", "DELETE");
 
   public ApiCall {
     path = Map.copyOf(path);
@@ -289,12 +294,43 @@ public record ApiCall(
     return request.getAttribute(CREDENTIAL);
   }
 
-  /** Runs a handler on this thread, so that its change commits with the request's audit entry. */
+  /**
+   * Runs a handler on this thread, so that its change depends on the request's precondition and
+   * commits with its audit entry.
+   */
   public <T> T withinChange(Supplier<T> handler) {
-    Optional<AuditTrail.PendingChange> change = request.getAttribute(CHANGE);
-    return change.isEmpty()
-        ? handler.get()
-        : ScopedValue.where(AuditTrail.CURRENT_CHANGE, change.get()).call(handler::get);
+    ScopedValue.Carrier scope = ScopedValue.where(Precondition.CURRENT, precondition());
+    return request
+        .getAttribute(CHANGE)
+        .map(it -> scope.where(AuditTrail.CURRENT_CHANGE, it))
+        .orElse(scope)
+        .call(handler::get);
+  }
+
+  /** Refuses a precondition that no store would check, because the change would then be blind. */
+  private Precondition precondition() {
+    boolean isChange = endpoint.isOfTheApi() && CHANGES.contains(endpoint.method());
+    if (endpoint.storedKind().isEmpty() && !isChange) {
+      return Precondition.NONE;
+    }
+    var sent = new Precondition(endpoint.storedKind(), list("if-match"), list("if-none-match"));
+    // The deletion of something that does not exist fails anyway.
+    boolean isImplied =
+        endpoint.method().equals("DELETE") && sent.ifMatch().equals(Optional.of("*"));
+    if (endpoint.storedKind().isEmpty()
+        && (sent.ifNoneMatch().isPresent() || (sent.ifMatch().isPresent() && !isImplied))) {
+      throw Precondition.failure(
+          "This resource has no ETag. Send the request without If-Match and If-None-Match.");
+    }
+    return sent;
+  }
+
+  /** Returns all lines of a header as one list. */
+  private Optional<String> list(String lowerCaseName) {
+    return Streams.stream(request.getHeaders())
+        .filter(it -> it.is(lowerCaseName))
+        .map(HttpHeader::value)
+        .reduce((first, second) -> first + "," + second);
   }
 
   public ApiCall withoutIdempotencySeed() {

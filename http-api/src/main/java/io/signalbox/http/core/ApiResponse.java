@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpCharsets;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -39,6 +41,22 @@ public sealed interface ApiResponse {
       Map<String, String> newHeaders = new LinkedHashMap<>(headers);
       newHeaders.put(name, value);
       return withHeaders(newHeaders);
+    }
+
+    /** Names the version of the resource in the response. */
+    public JsonResponse withEtag(String tag) {
+      return withHeader("ETag", tag);
+    }
+
+    /**
+     * Adds the tags of a page's items, by name. They are not in the items, because a client may
+     * send an item back as a definition.
+     */
+    public <T> JsonResponse withEtags(
+        List<T> items, Function<T, String> name, Function<T, String> tag) {
+      ObjectNode page = objectBody().orElseThrow();
+      items.forEach(it -> page.withObjectProperty("etags").put(name.apply(it), tag.apply(it)));
+      return this;
     }
 
     public JsonResponse withHeaders(Map<String, String> newHeaders) {

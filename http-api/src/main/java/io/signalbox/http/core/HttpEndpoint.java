@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 
 import io.signalbox.http.core.ApiResponse.JsonResponse;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.trace.Traces;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.function.Function;
  * @param permission such as {@code run:read}, in which {@code {name}} stands for that parameter of
  *     the path; it is empty if the route needs none
  * @param isInAnyNamespace whether the permission in one namespace suffices
+ * @param storedKind the kind whose store checks the request's {@link Precondition}, or empty
  */
 public record HttpEndpoint(
     String method,
@@ -31,7 +33,8 @@ public record HttpEndpoint(
     OwnerRule owners,
     Urgency urgency,
     boolean isInAnyNamespace,
-    boolean acceptsBrowserTokens) {
+    boolean acceptsBrowserTokens,
+    String storedKind) {
   public HttpEndpoint {
     if (!owners.fits(pattern)) {
       throw new IllegalArgumentException(
@@ -147,7 +150,7 @@ public record HttpEndpoint(
 
     private HttpEndpoint complete(Access access, String permission, OwnerRule owners) {
       return new HttpEndpoint(
-          method, pattern, handler, access, permission, owners, urgency, false, false);
+          method, pattern, handler, access, permission, owners, urgency, false, false, "");
     }
   }
 
@@ -158,7 +161,16 @@ public record HttpEndpoint(
    */
   public HttpEndpoint inAnyNamespace() {
     return new HttpEndpoint(
-        method, pattern, handler, access, permission, owners, urgency, true, acceptsBrowserTokens);
+        method,
+        pattern,
+        handler,
+        access,
+        permission,
+        owners,
+        urgency,
+        true,
+        acceptsBrowserTokens,
+        storedKind);
   }
 
   /**
@@ -167,7 +179,16 @@ public record HttpEndpoint(
    */
   public HttpEndpoint forBrowsers() {
     return new HttpEndpoint(
-        method, pattern, handler, access, permission, owners, urgency, isInAnyNamespace, true);
+        method,
+        pattern,
+        handler,
+        access,
+        permission,
+        owners,
+        urgency,
+        isInAnyNamespace,
+        true,
+        storedKind);
   }
 
   /** Returns the same endpoint with another handler. */
@@ -181,7 +202,26 @@ public record HttpEndpoint(
         owners,
         urgency,
         isInAnyNamespace,
-        acceptsBrowserTokens);
+        acceptsBrowserTokens,
+        storedKind);
+  }
+
+  /**
+   * Accepts {@code If-Match} and {@code If-None-Match}. The store of this kind must call {@link
+   * Precondition#check}. Any other route of the API refuses a change that has these headers.
+   */
+  public HttpEndpoint conditional(String kind) {
+    return new HttpEndpoint(
+        method,
+        pattern,
+        handler,
+        access,
+        permission,
+        owners,
+        urgency,
+        isInAnyNamespace,
+        acceptsBrowserTokens,
+        kind);
   }
 
   /** Adds the handler with which resource files are checked. It must store nothing. */

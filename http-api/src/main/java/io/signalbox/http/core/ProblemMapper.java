@@ -30,6 +30,8 @@ public final class ProblemMapper {
   private static ProblemException withGeneralCode(Refusal refusal) {
     return switch (refusal) {
       case Refusal.NotFound it -> ProblemException.notFound(it.detail());
+      case Refusal.Conflict it when it.code().equals(ErrorCode.PRECONDITION_FAILED.asField()) ->
+          ProblemException.of(412, "precondition-failed", it.detail());
       case Refusal.Conflict it when it.faults().isEmpty() -> ProblemException.conflict(it.detail());
       case Refusal.Conflict it ->
           ProblemException.conflict(it.detail()).withMember("errors", Json.tree(it.faults()));

@@ -107,7 +107,7 @@ public final class QueryParameters {
   }
 
   /** Renders a page from the items after the cursor, of which one more than the limit suffices. */
-  public static <T> ApiResponse page(
+  public static <T> ApiResponse.JsonResponse page(
       List<T> found, int limit, Function<T, String> cursor, Function<T, JsonNode> render) {
     return pageResponse(
         found.stream().limit(limit).map(render).toList(),

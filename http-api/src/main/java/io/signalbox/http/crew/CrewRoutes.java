@@ -20,6 +20,7 @@ import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.WorkflowCatalog;
 import io.signalbox.protocol.cluster.FormatLevel;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.tool.InternalTools;
 import java.util.List;
@@ -39,12 +40,14 @@ public record CrewRoutes(ModuleClients modules) {
     return List.of(
         HttpEndpoint.get("/v1/crews", this::list)
             .requires("workflow:read", OwnerRule.DEFINITION_SHOW),
-        HttpEndpoint.get("/v1/crews/{name}", call -> ApiResponse.ok(toJson(call, find(call))))
+        HttpEndpoint.get("/v1/crews/{name}", this::get)
             .requires("workflow:read", OwnerRule.DEFINITION_SHOW),
         HttpEndpoint.put("/v1/crews/{name}", Urgency.ORDINARY, this::put)
-            .requires("workflow:write", OwnerRule.DEFINITION_SAVE),
+            .requires("workflow:write", OwnerRule.DEFINITION_SAVE)
+            .conditional(ResourceId.WORKFLOW),
         HttpEndpoint.delete("/v1/crews/{name}", Urgency.URGENT, this::delete)
-            .requires("workflow:write", OwnerRule.DEFINITION));
+            .requires("workflow:write", OwnerRule.DEFINITION)
+            .conditional(ResourceId.WORKFLOW));
   }
 
   private ApiResponse list(ApiCall call) {
@@ -52,11 +55,15 @@ public record CrewRoutes(ModuleClients modules) {
         listWorkflows(
             call, Optional.empty(), QueryParameters.limit(call), QueryParameters.cursor(call));
     WorkflowWarnings warnings = Blocking.await(WorkflowWarnings.load(modules, call, page.items()));
+    List<CatalogResource> crews = page.items().stream().filter(CrewRoutes::isCrew).toList();
     return ListResponses.resources(
-        call,
-        page.items().stream().filter(CrewRoutes::isCrew).toList(),
-        it -> warnings.addTo(describe(call, it)),
-        page.nextCursor());
+            call, crews, it -> warnings.addTo(describe(call, it)), page.nextCursor())
+        .withEtags(crews, CatalogResource::name, CatalogResource::etag);
+  }
+
+  private ApiResponse get(ApiCall call) {
+    CatalogResource crew = find(call);
+    return ApiResponse.ok(toJson(call, crew)).withEtag(crew.etag());
   }
 
   private Catalog.Page listWorkflows(
@@ -87,9 +94,9 @@ public record CrewRoutes(ModuleClients modules) {
   /** Returns the response for a crew that was saved. It blocks. */
   public ApiResponse storedResponse(ApiCall call, Catalog.Saved saved) {
     ObjectNode body = toJson(call, saved.resource());
-    return saved.created()
-        ? ApiResponse.created("/v1/crews/" + call.path("name"), body)
-        : ApiResponse.ok(body);
+    String location = "/v1/crews/" + call.path("name");
+    var response = saved.created() ? ApiResponse.created(location, body) : ApiResponse.ok(body);
+    return response.withEtag(saved.resource().etag());
   }
 
   /** Checks a definition, and sends it to the catalog. It blocks. */

@@ -58,7 +58,8 @@ public record ChatTarget(boolean isCrew, String name) {
         it.urgency(),
         // A crew is in the namespace of crews, and an own session is in none.
         it.access() == HttpEndpoint.Access.OWN && it.isInAnyNamespace(),
-        it.acceptsBrowserTokens());
+        it.acceptsBrowserTokens(),
+        it.storedKind());
   }
 
   /** Returns the target of the request, or fails with 404 if its name cannot exist. */

@@ -2,6 +2,7 @@ package io.signalbox.protocol.access;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.signalbox.protocol.catalog.Precondition;
 import java.util.Optional;
 
 /**
@@ -46,6 +47,9 @@ public record AccessSettings(
 
   /** The name of a tenant's only resource of that kind. */
   public static final String NAME = "tenant";
+
+  /** The entity tag of the settings of a tenant that has stored none. */
+  public static final String DEFAULT_ETAG = Precondition.tagOf(KIND);
 
   /** Returns the settings as they take effect. */
   public AccessSettings effective() {

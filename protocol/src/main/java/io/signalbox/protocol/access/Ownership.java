@@ -1,6 +1,7 @@
 package io.signalbox.protocol.access;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.signalbox.protocol.catalog.Precondition;
 import java.util.Optional;
 
 /**
@@ -37,6 +38,11 @@ public record Ownership(Owner owner, boolean shared) {
             ? Owner.ADMINISTRATORS
             : new Owner(owner.principal(), team, Optional.empty()),
         shared);
+  }
+
+  /** Returns the entity tag, which covers what a request can change. */
+  public String etag() {
+    return Precondition.tagOf(owner.team(), isOfAdministrators(), shared);
   }
 
   /** Returns whether a principal made the definition while it had no team. */

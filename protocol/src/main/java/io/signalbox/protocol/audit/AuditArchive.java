@@ -1,6 +1,7 @@
 package io.signalbox.protocol.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.catalog.Precondition;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
@@ -98,6 +99,12 @@ public interface AuditArchive {
 
   /** Releases a legal hold and returns whether it existed. */
   CompletionStage<Boolean> releaseHold(String tenant, String name);
+
+  /** Returns the entity tag of a legal hold. */
+  static String etagOfHold(JsonNode hold) {
+    return Precondition.tagOf(
+        hold.path("namespace"), hold.path("run"), hold.path("reason"), hold.path("by"));
+  }
 
   /**
    * Erases content permanently. The result has the fields {@code erased}, {@code refused} and

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.catalog.Precondition;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -20,4 +21,9 @@ public interface CallRetention {
    * forever.
    */
   CompletionStage<JsonNode> choose(String tenant, Optional<Duration> keep, String by);
+
+  /** Returns the entity tag of a description, which covers only the tenant's choice. */
+  static String etagOf(JsonNode described) {
+    return Precondition.tagOf(described.path("modelCalls"));
+  }
 }

@@ -21,6 +21,11 @@ public record CatalogResource(
     JsonNode body,
     String source,
     Instant createdAt) {
+  /** Returns the entity tag of this version. A kind that has no versions has only its digest. */
+  public String etag() {
+    return version.isEmpty() ? Precondition.tagOf(digest) : Precondition.tagOf(version, createdAt);
+  }
+
   public CatalogResource withBody(JsonNode other) {
     return new CatalogResource(kind, namespace, name, version, digest, other, source, createdAt);
   }

@@ -7,6 +7,7 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.concurrent.ClientPolicy;
@@ -15,6 +16,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -256,6 +258,11 @@ public interface Views {
   record Search(String id, String title, Map<String, String> query) {
     public Search {
       query = Map.copyOf(query);
+    }
+
+    /** Returns the entity tag of this version. */
+    public String etag() {
+      return Precondition.tagOf(title, new TreeMap<>(query));
     }
   }
 

@@ -10,6 +10,7 @@ import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.audit.CallRetention;
 import io.signalbox.protocol.audit.DeletionRequest;
 import io.signalbox.protocol.audit.ErasureRequest;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.audit.ChainVerifier.Violation;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -272,15 +273,27 @@ public record JdbcAuditArchive(
       Optional<String> run,
       String reason,
       String by) {
-    return database.call(
-        AuditOutbox.currentEntry()
-            .addTo(it -> LegalHoldTable.put(it, tenant, name, namespace, run, reason, by)));
+    return changeHold(
+        tenant, name, it -> LegalHoldTable.put(it, tenant, name, namespace, run, reason, by));
   }
 
   @Override
   public CompletionStage<Boolean> releaseHold(String tenant, String name) {
+    return changeHold(tenant, name, it -> LegalHoldTable.remove(it, tenant, name));
+  }
+
+  private <T> CompletionStage<T> changeHold(String tenant, String name, Database.Work<T> change) {
+    Precondition precondition = Precondition.current();
     return database.call(
-        AuditOutbox.currentEntry().addTo(it -> LegalHoldTable.remove(it, tenant, name)));
+        AuditOutbox.withEntry(
+            connection -> {
+              Sql.lock(connection, tenant, Precondition.HOLD, name);
+              precondition.check(
+                  Precondition.HOLD,
+                  () ->
+                      LegalHoldTable.find(connection, tenant, name).map(AuditArchive::etagOfHold));
+              return change.execute(connection);
+            }));
   }
 
   @Override

@@ -1,38 +1,43 @@
 package io.signalbox.runtime.audit;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Optional;
 
 /** Stores legal holds, which prevent deletion regardless of retention settings. */
 public final class LegalHoldTable {
+  private static final String SELECT =
+      "select name, namespace, run, reason, placed_by, placed_at from legal_hold where tenant = ?";
+
   private LegalHoldTable() {}
 
   static ObjectNode list(Connection connection, String tenant) throws SQLException {
+    String sql = SELECT + " order by placed_at desc, name limit 1000";
     ObjectNode page = Json.object();
-    ArrayNode items = page.putArray("items");
-    Sql.forEach(
-        connection,
-        "select name, namespace, run, reason, placed_by, placed_at from legal_hold"
-            + " where tenant = ? order by placed_at desc, name limit 1000",
-        row -> {
-          ObjectNode item = items.addObject().put("name", row.getString("name"));
-          if (!row.getString("namespace").isEmpty()) {
-            item.put("namespace", row.getString("namespace"));
-          }
-          if (!row.getString("run").isEmpty()) {
-            item.put("run", row.getString("run"));
-          }
-          item.put("reason", row.getString("reason"))
-              .put("by", row.getString("placed_by"))
-              .put("at", Sql.instant(row, "placed_at").toString());
-        },
-        tenant);
+    page.putArray("items").addAll(Sql.query(connection, sql, LegalHoldTable::read, tenant));
     return page;
+  }
+
+  static Optional<ObjectNode> find(Connection connection, String tenant, String name)
+      throws SQLException {
+    return Sql.first(connection, SELECT + " and name = ?", LegalHoldTable::read, tenant, name);
+  }
+
+  private static ObjectNode read(ResultSet row) throws SQLException {
+    ObjectNode item = Json.object().put("name", row.getString("name"));
+    if (!row.getString("namespace").isEmpty()) {
+      item.put("namespace", row.getString("namespace"));
+    }
+    if (!row.getString("run").isEmpty()) {
+      item.put("run", row.getString("run"));
+    }
+    return item.put("reason", row.getString("reason"))
+        .put("by", row.getString("placed_by"))
+        .put("at", Sql.instant(row, "placed_at").toString());
   }
 
   static ObjectNode put(

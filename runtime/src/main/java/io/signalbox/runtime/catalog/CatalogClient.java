@@ -30,6 +30,7 @@ import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.CredentialUse;
 import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.catalog.McpServerCatalog;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.catalog.WorkflowCatalog;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.guardrail.Guardrail;
@@ -172,12 +173,14 @@ record CatalogClient(
   private CompletionStage<CatalogOperation> begin() {
     Database database = mode instanceof Trial ? node.database.withoutCommits() : node.database;
     AuditOutbox.ChangeEntry entry = AuditOutbox.currentEntry();
+    Precondition precondition = Precondition.current();
     if (caller.isEmpty()) {
-      return completedStage(new CatalogOperation(node, database, Optional.empty(), entry));
+      return completedStage(
+          new CatalogOperation(node, database, Optional.empty(), entry, precondition));
     }
     return node.ownersAfterAdoption(caller.get().tenant(), caller)
         .thenApply(owners -> Optional.of(new OwnerGuard(caller.get(), owners)))
-        .thenApply(guard -> new CatalogOperation(node, database, guard, entry));
+        .thenApply(guard -> new CatalogOperation(node, database, guard, entry, precondition));
   }
 
   @Override
@@ -538,7 +541,7 @@ record CatalogClient(
       if (unchanged.isEmpty() && !kind.equals(Team.KIND)) {
         return ResourceRepository.put(connection, tenant, kind, name, body);
       }
-      ResourceRepository.lock(connection, tenant, kind, "", name);
+      ResourceRepository.lockAndCheck(connection, tenant, kind, "", name);
       Optional<CatalogResource> stored =
           ResourceRepository.findLatest(connection, tenant, kind, "", name);
       if (unchanged.stream()

@@ -4,6 +4,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.catalog.Catalog;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.storage.AuditOutbox;
@@ -21,15 +22,17 @@ import java.util.concurrent.CompletionStage;
  * @param database rolls every transaction back in a trial
  * @param guard present if the request is made for a caller
  * @param entry the audit entry that each change commits
+ * @param precondition is the current one within each change
  */
 record CatalogOperation(
     NodeCatalog node,
     Database database,
     Optional<OwnerGuard> guard,
-    AuditOutbox.ChangeEntry entry) {
+    AuditOutbox.ChangeEntry entry,
+    Precondition precondition) {
   /** Returns the operation for a step that only prepares the request's change. */
   CatalogOperation withoutEntry() {
-    return new CatalogOperation(node, database, guard, AuditOutbox.ChangeEntry.NONE);
+    return new CatalogOperation(node, database, guard, AuditOutbox.ChangeEntry.NONE, precondition);
   }
 
   /** Returns whether a definition does not exist for the caller. */
@@ -67,7 +70,9 @@ record CatalogOperation(
         transaction(
             entry.addTo(
                 connection -> {
-                  T done = work.execute(connection);
+                  T done =
+                      ScopedValue.where(Precondition.CURRENT, precondition)
+                          .call(() -> work.execute(connection));
                   if (guard.isPresent() && done instanceof Catalog.Saved saved) {
                     CredentialUseTable.recordAuthor(
                         connection, guard.get().caller(), saved.resource());

@@ -58,6 +58,7 @@ record CrewDeployer(
             "The workflow crews/" + name + " exists and is not a crew. Choose another name.");
       }
       if (crew.compile(latest.version()).equals(latest.body())) {
+        operation.precondition().check("workflow", () -> Optional.of(latest.etag()));
         return new Saved(latest, false);
       }
     }

@@ -9,6 +9,7 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.mcp.McpAccountPin;
 import io.signalbox.protocol.mcp.McpPins;
@@ -18,6 +19,7 @@ import io.signalbox.protocol.mcp.McpServerStatus.Change;
 import io.signalbox.protocol.mcp.McpToolMetadata;
 import io.signalbox.protocol.mcp.McpToolNames;
 import io.signalbox.protocol.mcp.McpToolRule;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
@@ -58,7 +60,7 @@ final class McpServerRepository {
   static McpServerStatus put(
       Connection connection, String tenant, McpServerDefinition server, Optional<Principal> by)
       throws SQLException {
-    lock(connection, tenant, server.name());
+    lockAndCheck(connection, tenant, server.name());
     JsonNode body = Json.tree(server);
     String sql =
         "insert into mcp_server (tenant, name, digest, body, author) values (?, ?, ?, ?::json, ?::json)"
@@ -224,7 +226,7 @@ final class McpServerRepository {
   }
 
   static Done delete(Connection connection, String tenant, String server) throws SQLException {
-    lock(connection, tenant, server);
+    lockAndCheck(connection, tenant, server);
     int deleted =
         Sql.update(
             connection, "delete from mcp_server where tenant = ? and name = ?", tenant, server);
@@ -387,6 +389,15 @@ final class McpServerRepository {
 
   private static RefusalException serverNotFound(String server) {
     return RefusalException.notFound("There is no MCP server '" + server + "'.");
+  }
+
+  private static void lockAndCheck(Connection connection, String tenant, String server)
+      throws SQLException {
+    lock(connection, tenant, server);
+    String sql = "select digest from mcp_server where tenant = ? and name = ?";
+    Sql.RowMapper<String> tag = row -> Precondition.tagOf(row.getString("digest"));
+    Precondition.current()
+        .check(ResourceId.MCP_SERVER, () -> Sql.first(connection, sql, tag, tenant, server));
   }
 
   private static void lock(Connection connection, String tenant, String server)

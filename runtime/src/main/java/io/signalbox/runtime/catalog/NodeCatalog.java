@@ -19,6 +19,7 @@ import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.DefinitionOwners;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.catalog.WorkflowCatalog.DryRun;
 import io.signalbox.protocol.catalog.WorkflowCatalog.DryRunResult;
 import io.signalbox.protocol.catalog.WorkflowCatalog.Evaluated;
@@ -230,7 +231,8 @@ public final class NodeCatalog {
   }
 
   private void adopt(String tenant, Map<ResourceId, Ownership> adopted) {
-    new CatalogOperation(this, database, Optional.empty(), AuditOutbox.ChangeEntry.NONE)
+    new CatalogOperation(
+            this, database, Optional.empty(), AuditOutbox.ChangeEntry.NONE, Precondition.NONE)
         .change(tenant, it -> DefinitionAdoption.store(it, tenant, adopted));
   }
 

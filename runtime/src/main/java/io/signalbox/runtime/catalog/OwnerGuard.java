@@ -6,6 +6,7 @@ import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.catalog.DefinitionOwners;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.storage.Database.Work;
@@ -78,7 +79,9 @@ record OwnerGuard(Principal caller, DefinitionOwners owners) {
   Work<Ownership> transferring(ResourceId id, Ownership next) {
     return connection -> {
       OwnerTable table = new OwnerTable(connection, caller.tenant());
-      requireChangeable(id, table.lockAndFind(id).or(() -> owners.find(id)));
+      Optional<Ownership> current = table.lockAndFind(id).or(() -> owners.find(id));
+      requireChangeable(id, current);
+      Precondition.current().check(Precondition.OWNER, () -> current.map(Ownership::etag));
       table.put(id, next);
       ResourceRepository.incrementRevision(connection, caller.tenant());
       return next;

@@ -7,8 +7,10 @@ import io.signalbox.engine.definition.TimeSchedule;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.AccessSettings;
 import io.signalbox.protocol.catalog.Catalog.Saved;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.reference.ResourceId;
@@ -78,7 +80,7 @@ final class ResourceRepository {
   static Saved put(
       Connection connection, String tenant, String kind, String name, JsonNode body, String source)
       throws SQLException {
-    lock(connection, tenant, kind, "", name);
+    lockAndCheck(connection, tenant, kind, "", name);
     String digest = DefinitionDigests.of(body);
     Optional<CatalogResource> existing = findLatest(connection, tenant, kind, "", name);
     // The stored body is compared too, so that a damaged one can be replaced with its original.
@@ -98,8 +100,10 @@ final class ResourceRepository {
   static Done deleteWorkflow(
       Connection connection, String tenant, String namespace, String name, String version)
       throws SQLException {
-    lock(connection, tenant, "workflow", namespace, name);
+    lockAndCheck(connection, tenant, "workflow", namespace, name);
     Optional<CatalogResource> existing = findVersion(connection, tenant, namespace, name, version);
+    Precondition.current()
+        .check(Precondition.WORKFLOW_VERSION, () -> existing.map(CatalogResource::etag));
     if (existing.isEmpty()) {
       throw notFound(
           "There is no version %s of %s/%s.".formatted(version, namespace, name), "workflow");
@@ -157,7 +161,7 @@ final class ResourceRepository {
   /** Deletes a named resource, and returns whether it existed. */
   static boolean delete(Connection connection, String tenant, String kind, String name)
       throws SQLException {
-    lock(connection, tenant, kind, "", name);
+    lockAndCheck(connection, tenant, kind, "", name);
     if (kind.equals(ResourceId.AGENT)) {
       new PublicationGate(connection, new DefinitionKey(tenant, kind, name)).checkDeletion();
     }
@@ -254,6 +258,23 @@ final class ResourceRepository {
   static void lock(Connection connection, String tenant, String kind, String namespace, String name)
       throws SQLException {
     Sql.lock(connection, tenant, kind, namespace, name);
+  }
+
+  /** Locks a resource, and refuses the change unless the request's precondition holds. */
+  static void lockAndCheck(
+      Connection connection, String tenant, String kind, String namespace, String name)
+      throws SQLException {
+    lock(connection, tenant, kind, namespace, name);
+    // The access settings exist before they are first stored.
+    var unstored =
+        Optional.of(AccessSettings.DEFAULT_ETAG).filter(_ -> kind.equals(AccessSettings.KIND));
+    Precondition.current()
+        .check(
+            kind,
+            () ->
+                findLatest(connection, tenant, kind, namespace, name)
+                    .map(CatalogResource::etag)
+                    .or(() -> unstored));
   }
 
   static void incrementRevision(Connection connection, String tenant) throws SQLException {

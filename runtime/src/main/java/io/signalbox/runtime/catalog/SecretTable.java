@@ -44,7 +44,7 @@ final class SecretTable {
       throw RefusalException.conflict(ContentKeyStore.NO_MASTER_KEY);
     }
 
-    ResourceRepository.lock(connection, tenant, StoredSecret.KIND, "", name);
+    ResourceRepository.lockAndCheck(connection, tenant, StoredSecret.KIND, "", name);
     Optional<CatalogResource> existing =
         ResourceRepository.findLatest(connection, tenant, StoredSecret.KIND, "", name);
     List<String> earlier = existing.map(SecretTable::originsOf).orElse(List.of());

@@ -248,6 +248,8 @@ final class WorkflowDeployer {
     Database.Work<Saved> save =
         connection -> {
           var ref = definition.ref();
+          ResourceRepository.lockAndCheck(
+              connection, by.tenant(), "workflow", ref.namespace(), ref.name());
           Optional<String> loss = findLoss(connection, operation.node(), by.tenant(), definition);
           Saved saved =
               ref.version().equals(AUTO_VERSION)

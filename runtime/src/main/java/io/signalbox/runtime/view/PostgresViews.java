@@ -12,6 +12,7 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -168,13 +169,18 @@ public record PostgresViews(
 
   @Override
   public CompletionStage<?> saveSearch(Principal by, Search search) {
+    Precondition precondition = Precondition.current();
     return query(
-        by.tenant(), AuditOutbox.withEntry(it -> new SavedSearchTable(it, by).save(search)));
+        by.tenant(),
+        AuditOutbox.withEntry(it -> new SavedSearchTable(it, by).save(search, precondition)));
   }
 
   @Override
   public CompletionStage<?> deleteSearch(Principal by, String id) {
-    return query(by.tenant(), AuditOutbox.withEntry(it -> new SavedSearchTable(it, by).delete(id)));
+    Precondition precondition = Precondition.current();
+    return query(
+        by.tenant(),
+        AuditOutbox.withEntry(it -> new SavedSearchTable(it, by).delete(id, precondition)));
   }
 
   @Override
@@ -474,7 +480,8 @@ public record PostgresViews(
           "select * from saved_search where tenant = ? and principal = ? order by title, id");
     }
 
-    List<Search> save(Search search) throws SQLException {
+    List<Search> save(Search search, Precondition precondition) throws SQLException {
+      lockAndCheck(search.id(), precondition);
       if (list().stream().filter(it -> !it.id().equals(search.id())).count() >= MAX_PER_PRINCIPAL) {
         throw RefusalException.conflict(
                 "You can save at most " + MAX_PER_PRINCIPAL + " searches. Delete one first.")
@@ -489,7 +496,15 @@ public record PostgresViews(
       return query(sql, search.id(), search.title(), ViewRows.toJson(search.query()));
     }
 
-    List<Search> delete(String id) throws SQLException {
+    private void lockAndCheck(String id, Precondition precondition) throws SQLException {
+      Sql.lock(connection, by.tenant(), Precondition.SEARCH, OwnedNames.key(by.owner()));
+      precondition.check(
+          Precondition.SEARCH,
+          () -> list().stream().filter(it -> it.id().equals(id)).findAny().map(Search::etag));
+    }
+
+    List<Search> delete(String id, Precondition precondition) throws SQLException {
+      lockAndCheck(id, precondition);
       return query(
           "delete from saved_search where tenant = ? and principal = ? and id = ? returning *", id);
     }

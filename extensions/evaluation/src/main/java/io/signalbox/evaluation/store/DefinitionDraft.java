@@ -1,6 +1,7 @@
 package io.signalbox.evaluation.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.catalog.Precondition;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -15,4 +16,14 @@ public record DefinitionDraft(
     String digest,
     String author,
     Optional<String> baseVersion,
-    Instant updatedAt) {}
+    Instant updatedAt) {
+  /** The kind that a {@link Precondition} names. */
+  public static final String KIND = "draft";
+
+  /**
+   * Returns the entity tag. The digest is left out, because it also changes with a crew's members.
+   */
+  public String etag() {
+    return Precondition.tagOf(author, updatedAt);
+  }
+}

@@ -2,6 +2,7 @@ package io.signalbox.evaluation.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.runtime.catalog.publication.CandidateDefinition;
 import io.signalbox.runtime.catalog.publication.DefinitionKey;
 import io.signalbox.runtime.catalog.publication.DefinitionMembers;
@@ -12,6 +13,8 @@ import io.signalbox.runtime.erasure.SuiteCaseEraser;
 import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +27,9 @@ public record DraftStore(Database database) {
   /** A draft in a list, without its definition. */
   public record ListedDraft(
       String name, String digest, String author, Optional<String> baseVersion, Instant updatedAt) {}
+
+  /** The kind that a {@link Precondition} names for a required suite. */
+  public static final String REQUIREMENT = "required-suite";
 
   private static final String IS_KEY = " where tenant = ? and kind = ? and name = ?";
 
@@ -42,6 +48,11 @@ public record DraftStore(Database database) {
       """;
 
   public Optional<DefinitionDraft> find(DefinitionKey key) {
+    return database.callOrRefuse(it -> find(it, key));
+  }
+
+  private static Optional<DefinitionDraft> find(Connection connection, DefinitionKey key)
+      throws SQLException {
     String sql =
         "select definition, digest, author, base_version, updated_at from definition_draft"
             + IS_KEY;
@@ -54,8 +65,7 @@ public record DraftStore(Database database) {
                 row.getString("author"),
                 Sql.optionalText(row, "base_version"),
                 Sql.instant(row, "updated_at"));
-    return database.callOrRefuse(
-        it -> Sql.first(it, sql, draft, key.tenant(), key.kind(), key.name()));
+    return Sql.first(connection, sql, draft, key.tenant(), key.kind(), key.name());
   }
 
   /** Lists the drafts of one kind whose names follow the given one, and are among {@code only}. */
@@ -79,6 +89,7 @@ public record DraftStore(Database database) {
 
   public void put(DefinitionKey key, DefinitionDraft draft) {
     update(
+        key,
         PUT,
         key.tenant(),
         key.kind(),
@@ -100,7 +111,7 @@ public record DraftStore(Database database) {
   /** Deletes the draft if it still has this digest. */
   public void delete(DefinitionKey key, String digest) {
     String sql = "delete from definition_draft" + IS_KEY + " and digest = ?";
-    update(sql, key.tenant(), key.kind(), key.name(), digest);
+    update(key, sql, key.tenant(), key.kind(), key.name(), digest);
   }
 
   public Optional<SuiteRequirement> findRequirement(DefinitionKey key) {
@@ -111,6 +122,7 @@ public record DraftStore(Database database) {
     Database.Work<Integer> store =
         connection -> {
           SuiteCaseEraser.lock(connection, key.tenant());
+          lockAndCheck(connection, key);
           double passRate = required.minPassRate();
           int repeats = required.minRepeats();
           String suite = required.suite();
@@ -126,7 +138,7 @@ public record DraftStore(Database database) {
 
   /** Returns whether there was a requirement. */
   public boolean deleteRequirement(DefinitionKey key) {
-    return update("delete from required_suite" + IS_KEY, key.tenant(), key.kind(), key.name());
+    return update(key, "delete from required_suite" + IS_KEY, key.tenant(), key.kind(), key.name());
   }
 
   /** Returns the members of the subject, as they would be if the given one of them were live. */
@@ -149,9 +161,27 @@ public record DraftStore(Database database) {
         it -> new PublicationGate(it, candidate.key()).findReadiness(candidate));
   }
 
-  private boolean update(String statement, Object... values) {
-    return database.callOrRefuse(
-            AuditOutbox.currentEntry().addTo(it -> Sql.update(it, statement, values)))
-        > 0;
+  private boolean update(DefinitionKey key, String statement, Object... values) {
+    Database.Work<Integer> change =
+        connection -> {
+          lockAndCheck(connection, key);
+          return Sql.update(connection, statement, values);
+        };
+    return database.callOrRefuse(AuditOutbox.withEntry(change)) > 0;
+  }
+
+  private static void lockAndCheck(Connection connection, DefinitionKey key) throws SQLException {
+    Sql.lock(connection, key.tenant(), DefinitionDraft.KIND, key.kind(), key.name());
+    Precondition precondition = Precondition.current();
+    precondition.check(
+        DefinitionDraft.KIND, () -> find(connection, key).map(DefinitionDraft::etag));
+    precondition.check(
+        REQUIREMENT,
+        () -> new PublicationGate(connection, key).findRequirement().map(DraftStore::etagOf));
+  }
+
+  /** Returns the entity tag of a requirement. */
+  public static String etagOf(SuiteRequirement it) {
+    return Precondition.tagOf(it.suite(), it.minPassRate(), it.minRepeats());
   }
 }

@@ -2,6 +2,7 @@ package io.signalbox.evaluation.store;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.catalog.Precondition;
 import java.time.Instant;
 import java.util.List;
 
@@ -27,5 +28,10 @@ public record Suite(
 
   public Suite {
     requiredBy = List.copyOf(requiredBy);
+  }
+
+  /** Returns the entity tag of the definition. Each case has its own. */
+  public String etag() {
+    return Precondition.tagOf(description, checks, rules.toJson());
   }
 }

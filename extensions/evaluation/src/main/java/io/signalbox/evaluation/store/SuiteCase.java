@@ -8,6 +8,7 @@ import java.time.Instant;
  * One case of a suite, without its content.
  *
  * @param id identifies the case in all tenants, and stays the same if it is recorded again
+ * @param etag the entity tag, which changes with the content
  */
 public record SuiteCase(
     @JsonIgnore String id,
@@ -16,7 +17,11 @@ public record SuiteCase(
     Source source,
     int modelCalls,
     int toolCalls,
-    Instant createdAt) {
+    Instant createdAt,
+    @JsonIgnore String etag) {
+  /** The kind that a precondition names. */
+  public static final String KIND = "case";
+
   /** Whether the case has content. */
   public enum Status implements LowerCaseEnum {
     READY,

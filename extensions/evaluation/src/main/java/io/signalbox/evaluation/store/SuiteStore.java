@@ -7,7 +7,9 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.erasure.CaseContentCodec;
@@ -79,7 +81,31 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
 
   /** Creates or changes a suite. */
   public void put(String tenant, String suite, Definition definition) {
-    change(tenant, it -> replace(it, tenant, suite, definition));
+    change(
+        tenant,
+        connection -> {
+          checkSuite(connection, tenant, suite);
+          return replace(connection, tenant, suite, definition);
+        });
+  }
+
+  private static void checkSuite(Connection connection, String tenant, String suite)
+      throws SQLException {
+    Precondition.current()
+        .check(
+            ResourceId.SUITE,
+            () ->
+                suites(connection, "name = ?", tenant, suite).stream().findAny().map(Suite::etag));
+  }
+
+  private void checkCase(Connection connection, String tenant, String caseId) throws SQLException {
+    Precondition.current()
+        .check(
+            SuiteCase.KIND,
+            () ->
+                cases(connection, tenant).query("id = ?", caseId).stream()
+                    .findAny()
+                    .map(SuiteCase::etag));
   }
 
   /** Creates a suite unless it exists. */
@@ -116,6 +142,7 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
         tenant,
         connection -> {
           List<String> requiredBy = require(connection, tenant, suite).requiredBy();
+          checkSuite(connection, tenant, suite);
           if (!requiredBy.isEmpty()) {
             throw RefusalException.conflict(
                     "The suite '%s' is required by %s. Remove that requirement first."
@@ -189,6 +216,7 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
     return change(
         tenant,
         connection -> {
+          checkCase(connection, tenant, caseId);
           Optional<JsonNode> content = cases(connection, tenant).loadContent(caseId).map(change);
           if (content.isPresent()
               && cases(connection, tenant).storeContent(caseId, content.get())) {
@@ -202,6 +230,7 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
     change(
         tenant,
         connection -> {
+          checkCase(connection, tenant, caseId);
           new EvaluationRemover(connection, tenant).requireUnheldCases(List.of(caseId));
           new SuiteCaseEraser(connection, tenant, by, "Its case was deleted.")
               .delete(List.of(caseId));
@@ -348,7 +377,7 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
   /** Reads and writes the cases of one tenant, in the transaction of the given connection. */
   private record SuiteCaseTable(Connection connection, ContentKeyStore keys, String tenant) {
     private static final String SELECT =
-        "select id, name, status, source_kind, source_id, model_calls, tool_calls, created_at from suite_case where tenant = ? and ";
+        "select id, name, status, source_kind, source_id, model_calls, tool_calls, created_at, coalesce(digest, status) as digest from suite_case where tenant = ? and ";
 
     private static final String UPSERT =
         """
@@ -384,7 +413,8 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
                   new SuiteCase.Source(row.getString("source_kind"), row.getString("source_id")),
                   row.getInt("model_calls"),
                   row.getInt("tool_calls"),
-                  Sql.instant(row, "created_at"));
+                  Sql.instant(row, "created_at"),
+                  Precondition.tagOf(row.getString("id"), row.getString("digest")));
       Object[] parameters = Stream.concat(Stream.of(tenant), Stream.of(values)).toArray();
       return Sql.query(connection, SELECT + condition, mapper, parameters);
     }

@@ -34,22 +34,24 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
     return List.of(
         HttpEndpoint.get("/v1/suites", this::list)
             .requires("suite:read", OwnerRule.DEFINITION_SHOW),
-        HttpEndpoint.get(SUITE, call -> ApiResponse.ok(access.find(call, call.path("name"))))
-            .requires("suite:read", OwnerRule.DEFINITION_SHOW),
+        HttpEndpoint.get(SUITE, this::get).requires("suite:read", OwnerRule.DEFINITION_SHOW),
         HttpEndpoint.put(SUITE, Urgency.ORDINARY, this::put)
-            .requires("suite:write", OwnerRule.DEFINITION_SAVE),
+            .requires("suite:write", OwnerRule.DEFINITION_SAVE)
+            .conditional(ResourceId.SUITE),
         HttpEndpoint.delete(SUITE, Urgency.ORDINARY, this::delete)
-            .requires("suite:write", OwnerRule.DEFINITION),
+            .requires("suite:write", OwnerRule.DEFINITION)
+            .conditional(ResourceId.SUITE),
         HttpEndpoint.get(SUITE + "/cases", this::listCases)
             .requires("suite:read", OwnerRule.DEFINITION),
         HttpEndpoint.post(SUITE + "/cases", Urgency.ORDINARY, saver::save)
             .requires("suite:write", OwnerRule.DEFINITION_CREATE),
-        HttpEndpoint.get(CASE, call -> ApiResponse.ok(renderCase(call)))
-            .requires("suite:read", OwnerRule.DEFINITION),
+        HttpEndpoint.get(CASE, this::getCase).requires("suite:read", OwnerRule.DEFINITION),
         HttpEndpoint.put(CASE, Urgency.ORDINARY, this::putCase)
-            .requires("suite:write", OwnerRule.DEFINITION),
+            .requires("suite:write", OwnerRule.DEFINITION)
+            .conditional(SuiteCase.KIND),
         HttpEndpoint.delete(CASE, Urgency.ORDINARY, this::deleteCase)
-            .requires("suite:write", OwnerRule.DEFINITION));
+            .requires("suite:write", OwnerRule.DEFINITION)
+            .conditional(SuiteCase.KIND));
   }
 
   private ApiResponse list(ApiCall call) {
@@ -57,7 +59,13 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
     var visible = access.guard().namesWith(AccessLevel.METADATA, call, ResourceId.SUITE);
     String after = QueryParameters.cursor(call).orElse("");
     List<Suite> found = access.store().list(call.tenant(), visible, after, limit + 1);
-    return QueryParameters.page(found, limit, Suite::name, Json::tree);
+    return QueryParameters.page(found, limit, Suite::name, Json::tree)
+        .withEtags(found.stream().limit(limit).toList(), Suite::name, Suite::etag);
+  }
+
+  private ApiResponse get(ApiCall call) {
+    Suite suite = access.find(call, call.path("name"));
+    return ApiResponse.ok(suite).withEtag(suite.etag());
   }
 
   static SuiteStore.Definition readDefinition(JsonFieldReader fields, TextRules before) {
@@ -84,11 +92,11 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
 
     access.claim(call, name);
     access.store().put(call.tenant(), name, definition);
-    JsonNode saved =
-        withWarnings(call, (ObjectNode) Json.tree(access.require(call, name)), definition.checks());
-    return before.isEmpty()
-        ? ApiResponse.created("/v1/suites/" + name, saved)
-        : ApiResponse.ok(saved);
+    Suite stored = access.require(call, name);
+    JsonNode saved = withWarnings(call, (ObjectNode) Json.tree(stored), definition.checks());
+    var response =
+        before.isEmpty() ? ApiResponse.created("/v1/suites/" + name, saved) : ApiResponse.ok(saved);
+    return response.withEtag(stored.etag());
   }
 
   /** A check that a misspelled tool is not called would always pass. */
@@ -132,15 +140,20 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
     String suite = access.require(call, call.path("name")).name();
     String after = QueryParameters.cursor(call).orElse("");
     List<SuiteCase> found = access.store().listCases(call.tenant(), suite, after, limit + 1);
-    return QueryParameters.page(found, limit, SuiteCase::name, Json::tree);
+    return QueryParameters.page(found, limit, SuiteCase::name, Json::tree)
+        .withEtags(found.stream().limit(limit).toList(), SuiteCase::name, SuiteCase::etag);
   }
 
   private SuiteCase requireCase(ApiCall call) {
     return access.requireCase(call, call.path("name"), call.path("case"));
   }
 
-  private ObjectNode renderCase(ApiCall call) {
+  private ApiResponse getCase(ApiCall call) {
     SuiteCase saved = requireCase(call);
+    return ApiResponse.ok(renderCase(call, saved)).withEtag(saved.etag());
+  }
+
+  private ObjectNode renderCase(ApiCall call, SuiteCase saved) {
     return ((ObjectNode) Json.tree(saved)).setAll(access.load(call, saved).toJson());
   }
 
@@ -164,14 +177,15 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
     UnaryOperator<JsonNode> edit =
         it -> CaseContent.fromJson(it).edited(JsonFieldReader.of(body)).toJson();
     access.store().updateCase(call.tenant(), call.path("name"), saved.id(), edit);
-    ObjectNode response = renderCase(call);
+    SuiteCase changed = requireCase(call);
+    ObjectNode response = renderCase(call, changed);
     var fault =
         checked.findFaultForAgent().filter(_ -> checked.recording().at("/input/agent").isTextual());
     fault.ifPresent(it -> response.withArrayProperty("warnings").add(it));
     checked
         .findEmptiness(access.find(call, call.path("name")))
         .ifPresent(it -> response.withArrayProperty("warnings").add(it));
-    return ApiResponse.ok(withWarnings(call, response, checked.checks()));
+    return ApiResponse.ok(withWarnings(call, response, checked.checks())).withEtag(changed.etag());
   }
 
   private ApiResponse deleteCase(ApiCall call) {

@@ -108,7 +108,8 @@ class SuiteExporterTest {
                             it.startsWith("job-") ? SOURCE : new SuiteCase.Source("job", it),
                             0,
                             1,
-                            Instant.EPOCH))
+                            Instant.EPOCH,
+                            ""))
                 .toList(),
             cursor,
             it -> Objects.requireNonNull(cases.get(it.name())));

@@ -25,6 +25,7 @@ import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.catalog.DefinitionOwners;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -56,6 +57,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProblemRoutes {
   private static final String READ = "run:read";
   private static final String CHANGE = "run:retry";
+  private static final String KIND = "problem";
   private static final int MAX_QUERIES = 4;
   private static final int SHOWN_CUSTOMERS = 100;
   private static final int MAX_DISMISSED = 1_000;
@@ -106,6 +108,7 @@ public final class ProblemRoutes {
             patch)
         .map(
             it -> it.requires(it.equals(patch) ? CHANGE : READ, OwnerRule.HANDLER).inAnyNamespace())
+        .map(it -> it.method().equals("PATCH") ? it.conditional(KIND) : it)
         .toList();
   }
 
@@ -126,7 +129,11 @@ public final class ProblemRoutes {
             ? loadOverviews(call, found.stream().limit(limit).toList())
             : Map.of();
     return QueryParameters.page(
-        found, limit, _ -> Long.toString(offset + limit), it -> join(it, overviews.get(it.id())));
+            found,
+            limit,
+            _ -> Long.toString(offset + limit),
+            it -> join(it, overviews.get(it.id())))
+        .withEtags(found.stream().limit(limit).toList(), Problem::id, ProblemRoutes::etagOf);
   }
 
   private Map<String, ObjectNode> loadOverviews(ApiCall call, List<Problem> problems) {
@@ -156,7 +163,13 @@ public final class ProblemRoutes {
   private ApiResponse show(ApiCall call) {
     Detail detail = execute(call, it -> describe(it, it.require(call.path("id"))));
     Problem problem = detail.problem();
-    return ApiResponse.ok(join(detail, loadOverviews(call, List.of(problem)).get(problem.id())));
+    return ApiResponse.ok(join(detail, loadOverviews(call, List.of(problem)).get(problem.id())))
+        .withEtag(etagOf(problem));
+  }
+
+  /** The tag covers what people decide. The figures of a problem change with every run. */
+  private static String etagOf(Problem problem) {
+    return Precondition.tagOf(problem.state(), problem.openings());
   }
 
   private static Detail describe(ProblemQuery query, Problem problem) throws SQLException {
@@ -207,10 +220,16 @@ public final class ProblemRoutes {
     }
     Change change = call.bind(ProblemRoutes::parseChange);
     AuditOutbox.ChangeEntry entry = AuditOutbox.currentEntry();
-    return ApiResponse.ok(
-        execute(
-            call,
-            it -> entry.addTo(_ -> apply(it, it.require(id), change)).execute(it.connection())));
+    Precondition precondition = Precondition.current();
+    Reader<Changed> work =
+        query -> {
+          Sql.lock(query.connection(), call.tenant(), KIND, id);
+          Problem problem = query.require(id);
+          precondition.check(KIND, () -> Optional.of(etagOf(problem)));
+          return entry.addTo(_ -> apply(query, problem, change)).execute(query.connection());
+        };
+    Changed changed = execute(call, work);
+    return ApiResponse.ok(changed).withEtag(etagOf(changed.problem()));
   }
 
   private static Change parseChange(JsonFieldReader fields) {

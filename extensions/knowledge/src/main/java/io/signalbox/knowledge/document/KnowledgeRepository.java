@@ -1,7 +1,9 @@
 package io.signalbox.knowledge.document;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.rest.support.DefinitionCredentials;
 import io.signalbox.knowledge.memory.MemorySettings;
 import io.signalbox.knowledge.memory.PostgresMemoryStore;
 import io.signalbox.knowledge.text.ExtractedDocument;
@@ -10,10 +12,12 @@ import io.signalbox.knowledge.text.ExtractedDocument.SkippedPart;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.Sha256;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.memory.KnowledgeDirectory;
 import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.outage.NodeClock;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.platform.Installation;
 import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
@@ -35,6 +39,9 @@ import org.apache.pekko.util.ByteString;
  * may throw {@link RefusalException}.
  */
 public final class KnowledgeRepository implements KnowledgeDirectory {
+  /** The kind that a {@link Precondition} names for a document. */
+  public static final String DOCUMENT = "document";
+
   /** The maximum size of one document in bytes. */
   static final int MAX_DOCUMENT_BYTES = 32 << 20;
 
@@ -60,6 +67,12 @@ public final class KnowledgeRepository implements KnowledgeDirectory {
       folders = List.copyOf(folders);
       urls = List.copyOf(urls);
     }
+
+    /** Returns the entity tag of a collection with these sources. A URL may hold a credential. */
+    public String etag() {
+      return Precondition.tagOf(
+          DefinitionCredentials.mask(ResourceId.KNOWLEDGE, (ObjectNode) Json.tree(this)));
+    }
   }
 
   /** The bytes of a document, and the Content-Type header that came with them, if any. */
@@ -75,7 +88,8 @@ public final class KnowledgeRepository implements KnowledgeDirectory {
       Instant readAt,
       Optional<String> trouble,
       @JsonUnwrapped ReadReport report,
-      boolean outdated) {}
+      boolean outdated,
+      String etag) {}
 
   /**
    * A collection and its documents. {@code lookedAt} is absent until the current sources have been
@@ -103,7 +117,8 @@ public final class KnowledgeRepository implements KnowledgeDirectory {
       int documentCount,
       long passageCount,
       int failedCount,
-      Optional<Instant> lookedAt) {}
+      Optional<Instant> lookedAt,
+      @JsonIgnore String etag) {}
 
   /** Identifies one collection of one tenant. */
   record Id(String tenant, String name) {
@@ -135,6 +150,7 @@ public final class KnowledgeRepository implements KnowledgeDirectory {
     database.callOrRefuse(
         AuditOutbox.withEntry(
             connection -> {
+              lockAndCheck(connection, tenant, name);
               Sql.update(connection, sql, tenant, name, Json.tree(sources).toString());
               return createScope.execute(connection);
             }));
@@ -192,7 +208,30 @@ public final class KnowledgeRepository implements KnowledgeDirectory {
         Sql.instant(row, "read_at"),
         trouble,
         report.orElse(ReadReport.NONE),
-        !current && row.getInt("passages") > 0);
+        !current && row.getInt("passages") > 0,
+        Precondition.tagOf(row.getString("digest")));
+  }
+
+  private static void lockAndCheck(Connection connection, String tenant, String name)
+      throws SQLException {
+    Sql.lock(connection, tenant, ResourceId.KNOWLEDGE, name);
+    String sql = "select sources from library where tenant = ? and name = ?";
+    Sql.RowMapper<String> tag = row -> Sql.json(row, "sources", Sources.class).etag();
+    Precondition.current()
+        .check(ResourceId.KNOWLEDGE, () -> Sql.first(connection, sql, tag, tenant, name));
+  }
+
+  private static void lockAndCheck(Connection connection, Id collection, String document)
+      throws SQLException {
+    Sql.lock(connection, collection.tenant(), DOCUMENT, collection.name(), document);
+    String sql =
+        "select digest from library_document where tenant = ? and library = ? and name = ?";
+    Sql.RowMapper<String> tag = row -> Precondition.tagOf(row.getString("digest"));
+    Precondition.current()
+        .check(
+            DOCUMENT,
+            () ->
+                Sql.first(connection, sql, tag, collection.tenant(), collection.name(), document));
   }
 
   /** Names the reader's version and a content that it has read. */
@@ -218,9 +257,9 @@ public final class KnowledgeRepository implements KnowledgeDirectory {
                 connection,
                 """
                 select l.name, count(d.name) as documents, coalesce(sum(d.passages), 0) as passages,
-                        count(d.trouble) as failed, l.looked_at
+                        count(d.trouble) as failed, l.looked_at, l.sources
                 from library l left join library_document d on d.tenant = l.tenant and d.library = l.name
-                where l.tenant = ? group by l.name, l.looked_at order by l.name collate "C"
+                where l.tenant = ? group by l.name, l.looked_at, l.sources order by l.name collate "C"
                 """,
                 row ->
                     new Overview(
@@ -228,7 +267,8 @@ public final class KnowledgeRepository implements KnowledgeDirectory {
                         row.getInt("documents"),
                         row.getLong("passages"),
                         row.getInt("failed"),
-                        Sql.optionalInstant(row, "looked_at")),
+                        Sql.optionalInstant(row, "looked_at"),
+                        Sql.json(row, "sources", Sources.class).etag()),
                 tenant));
   }
 
@@ -246,6 +286,7 @@ public final class KnowledgeRepository implements KnowledgeDirectory {
     database.callOrRefuse(
         AuditOutbox.withEntry(
             connection -> {
+              lockAndCheck(connection, tenant, name);
               if (Sql.update(connection, sql, tenant, name) == 0) {
                 throw collectionNotFound();
               }
@@ -268,6 +309,7 @@ public final class KnowledgeRepository implements KnowledgeDirectory {
     database.callOrRefuse(
         AuditOutbox.withEntry(
             connection -> {
+              lockAndCheck(connection, new Id(tenant, name), document);
               if (Sql.update(connection, sql, tenant, name, document) == 0) {
                 throw RefusalException.notFound(
                     "There is no such document in this knowledge collection.");
@@ -298,6 +340,7 @@ public final class KnowledgeRepository implements KnowledgeDirectory {
     database.callOrRefuse(
         AuditOutbox.withEntry(
             connection -> {
+              lockAndCheck(connection, collection, document);
               Sql.update(
                   connection,
                   UPSERT_DOCUMENT,
@@ -313,7 +356,13 @@ public final class KnowledgeRepository implements KnowledgeDirectory {
               return replace.execute(connection);
             }));
     return new Document(
-        document, notes.size(), NodeClock.now(), Optional.empty(), extracted.report(), false);
+        document,
+        notes.size(),
+        NodeClock.now(),
+        Optional.empty(),
+        extracted.report(),
+        false,
+        Precondition.tagOf(digest));
   }
 
   void recordFailure(Id collection, String source, String document, String digest, String reason) {

@@ -43,13 +43,17 @@ public record KnowledgeRoutes(KnowledgeRepository knowledge, DefinitionGuard gua
             .requires("memory:knowledge:{name}:read", OwnerRule.DEFINITION_SHOW),
         HttpEndpoint.put(KNOWLEDGE_PATH, Urgency.ORDINARY, this::put)
             .requires(WRITE_PERMISSION, OwnerRule.DEFINITION_SAVE)
+            .conditional(KIND)
             .withTrial(HttpEndpoint.blocking(this::tryPut)),
         HttpEndpoint.delete(KNOWLEDGE_PATH, Urgency.ORDINARY, this::delete)
-            .requires(WRITE_PERMISSION, OwnerRule.DEFINITION),
+            .requires(WRITE_PERMISSION, OwnerRule.DEFINITION)
+            .conditional(KIND),
         HttpEndpoint.put(DOCUMENT_PATH, Urgency.ORDINARY, this::upload)
-            .requires(WRITE_PERMISSION, OwnerRule.DEFINITION),
+            .requires(WRITE_PERMISSION, OwnerRule.DEFINITION)
+            .conditional(KnowledgeRepository.DOCUMENT),
         HttpEndpoint.delete(DOCUMENT_PATH, Urgency.ORDINARY, this::removeDocument)
-            .requires(WRITE_PERMISSION, OwnerRule.DEFINITION));
+            .requires(WRITE_PERMISSION, OwnerRule.DEFINITION)
+            .conditional(KnowledgeRepository.DOCUMENT));
   }
 
   /** Lists the knowledge bases that the caller may read. A cursor is the last name of a page. */
@@ -64,7 +68,11 @@ public record KnowledgeRoutes(KnowledgeRepository knowledge, DefinitionGuard gua
             .filter(it -> visible.map(names -> names.contains(it.name())).orElse(true))
             .filter(it -> rights.allowsInAllNamespaces("memory:knowledge:" + it.name() + ":read"))
             .toList();
-    return QueryParameters.page(found, limit, KnowledgeRepository.Overview::name, Json::tree);
+    return QueryParameters.page(found, limit, KnowledgeRepository.Overview::name, Json::tree)
+        .withEtags(
+            found.stream().limit(limit).toList(),
+            KnowledgeRepository.Overview::name,
+            KnowledgeRepository.Overview::etag);
   }
 
   private ApiResponse delete(ApiCall call) {
@@ -74,8 +82,8 @@ public record KnowledgeRoutes(KnowledgeRepository knowledge, DefinitionGuard gua
 
   private ApiResponse upload(ApiCall call) {
     var content = new KnowledgeRepository.DocumentContent(call.body(), call.contentType());
-    return ApiResponse.ok(
-        knowledge.upload(call.tenant(), knowledgeName(call), documentName(call), content));
+    var stored = knowledge.upload(call.tenant(), knowledgeName(call), documentName(call), content);
+    return ApiResponse.ok(stored).withEtag(stored.etag());
   }
 
   private ApiResponse removeDocument(ApiCall call) {
@@ -96,7 +104,8 @@ public record KnowledgeRoutes(KnowledgeRepository knowledge, DefinitionGuard gua
   }
 
   private static ApiResponse masked(KnowledgeRepository.KnowledgeCollection collection) {
-    return ApiResponse.ok(DefinitionCredentials.mask(KIND, (ObjectNode) Json.tree(collection)));
+    return ApiResponse.ok(DefinitionCredentials.mask(KIND, (ObjectNode) Json.tree(collection)))
+        .withEtag(collection.sources().etag());
   }
 
   private JsonNode readSources(ApiCall call) {

@@ -59,14 +59,21 @@ public record AccessSettingsRoutes(ModuleClients modules, AuditArchive audit, In
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
-        HttpEndpoint.getAsync(PATH, this::get).requires("admin:role:read", OwnerRule.NONE),
+        HttpEndpoint.get(PATH, this::get).requires("admin:role:read", OwnerRule.NONE),
         HttpEndpoint.put(PATH, Urgency.ORDINARY, this::put)
-            .requires("admin:role:write", OwnerRule.NONE));
+            .requires("admin:role:write", OwnerRule.NONE)
+            .conditional(AccessSettings.KIND));
   }
 
-  private CompletionStage<ApiResponse> get(ApiCall call) {
-    return MemberDefaultNotice.loadRoles(modules, call)
-        .thenApply(roles -> ApiResponse.ok(toJson(roles.settings())));
+  /** The tag is read first, so that it is never newer than the body. */
+  private ApiResponse get(ApiCall call) {
+    var stored = modules.catalog().get(call.tenant(), AccessSettings.KIND, AccessSettings.NAME);
+    String tag =
+        Blocking.await(ProblemException.emptyIfNotFound(stored))
+            .map(it -> it.resource().etag())
+            .orElse(AccessSettings.DEFAULT_ETAG);
+    TenantRoles roles = Blocking.await(MemberDefaultNotice.loadRoles(modules, call));
+    return ApiResponse.ok(toJson(roles.settings())).withEtag(tag);
   }
 
   private ApiResponse put(ApiCall call) {
@@ -148,7 +155,7 @@ public record AccessSettingsRoutes(ModuleClients modules, AuditArchive audit, In
     return modules
         .catalog()
         .put(call.tenant(), AccessSettings.KIND, AccessSettings.NAME, Json.tree(settings))
-        .thenApply(_ -> ApiResponse.ok(toJson(settings)));
+        .thenApply(it -> ApiResponse.ok(toJson(settings)).withEtag(it.resource().etag()));
   }
 
   /** Lists the keys whose recent requests these settings would have refused. */

@@ -280,7 +280,8 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
               .requires("agent:read", OwnerRule.DEFINITION)
               .inAnyNamespace(),
           HttpEndpoint.post("/v1/agents/{name}/rollback", Urgency.ORDINARY, this::rollBack)
-              .requires("agent:write", OwnerRule.DEFINITION_SHOW));
+              .requires("agent:write", OwnerRule.DEFINITION_SHOW)
+              .conditional("agent"));
     }
 
     private ApiResponse list(ApiCall call) {

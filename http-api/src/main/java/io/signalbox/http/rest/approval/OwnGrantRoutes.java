@@ -29,6 +29,7 @@ record OwnGrantRoutes(ModuleClients modules) {
             .inAnyNamespace(),
         HttpEndpoint.delete("/v1/me/grants/{name}", Urgency.URGENT, this::revoke)
             .requires("approval:decide", OwnerRule.HANDLER)
+            .conditional(StandingGrant.KIND)
             .inAnyNamespace());
   }
 
@@ -44,8 +45,9 @@ record OwnGrantRoutes(ModuleClients modules) {
                 .toList();
     Optional<String> next =
         own.size() > limit ? Optional.of(own.get(limit - 1).name()) : Optional.empty();
-    return ListResponses.resources(
-        call, own.stream().limit(limit).toList(), NamedResourceHandler::toJson, next);
+    List<CatalogResource> page = own.stream().limit(limit).toList();
+    return ListResponses.resources(call, page, NamedResourceHandler::toJson, next)
+        .withEtags(page, CatalogResource::name, CatalogResource::etag);
   }
 
   private ApiResponse revoke(ApiCall call) {

@@ -13,6 +13,7 @@ import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.connection.SecretValue;
@@ -150,7 +151,9 @@ public record SecretKind(ConnectionDirectory directory) implements ResourceKind<
               .formatted(name));
     }
     if (secret.value().isEmpty()) {
-      return new Catalog.Saved(requireUnchanged(context, name, secret), false);
+      CatalogResource stored = requireUnchanged(context, name, secret);
+      Precondition.current().check(name(), () -> Optional.of(stored.etag()));
+      return new Catalog.Saved(stored, false);
     }
     SecretValue value = secret.value().get();
     return context.save(

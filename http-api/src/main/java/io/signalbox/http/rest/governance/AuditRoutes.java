@@ -24,6 +24,7 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.audit.CallRetention;
 import io.signalbox.protocol.audit.ErasureRequest;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.text.credential.CredentialMasker;
@@ -85,16 +86,20 @@ public record AuditRoutes(
         HttpEndpoint.get("/v1/audit/unreadable", this::listUnreadable)
             .requires("admin:audit:read", OwnerRule.NONE),
         HttpEndpoint.get(
-                "/v1/audit/retention", call -> ok(archive.retention().describe(call.tenant())))
+                "/v1/audit/retention",
+                call -> retention(archive.retention().describe(call.tenant())))
             .requires("admin:audit:read", OwnerRule.NONE),
         HttpEndpoint.put("/v1/audit/retention", Urgency.ORDINARY, this::chooseRetention)
-            .requires("admin:audit:write", OwnerRule.NONE),
-        HttpEndpoint.get("/v1/audit/holds", call -> ok(archive.holds(call.tenant())))
+            .requires("admin:audit:write", OwnerRule.NONE)
+            .conditional(Precondition.RETENTION),
+        HttpEndpoint.get("/v1/audit/holds", this::listHolds)
             .requires("admin:audit:read", OwnerRule.NONE),
         HttpEndpoint.put("/v1/audit/holds/{name}", Urgency.ORDINARY, this::placeHold)
-            .requires("admin:audit:write", OwnerRule.NONE),
+            .requires("admin:audit:write", OwnerRule.NONE)
+            .conditional(Precondition.HOLD),
         HttpEndpoint.delete("/v1/audit/holds/{name}", Urgency.ORDINARY, this::releaseHold)
-            .requires("admin:audit:write", OwnerRule.NONE));
+            .requires("admin:audit:write", OwnerRule.NONE)
+            .conditional(Precondition.HOLD));
   }
 
   private static ApiResponse ok(CompletionStage<JsonNode> result) {
@@ -268,7 +273,19 @@ public record AuditRoutes(
       fields.addError("modelCalls", "must be between PT1S and P36500D, or forever");
     }
     fields.validate();
-    return ok(archive.retention().choose(call.tenant(), keep, call.caller().id()));
+    return retention(archive.retention().choose(call.tenant(), keep, call.caller().id()));
+  }
+
+  private static ApiResponse retention(CompletionStage<JsonNode> result) {
+    JsonNode described = join(result);
+    return ApiResponse.ok(described).withEtag(CallRetention.etagOf(described));
+  }
+
+  private ApiResponse listHolds(ApiCall call) {
+    JsonNode page = join(archive.holds(call.tenant()));
+    List<JsonNode> holds = page.path("items").valueStream().toList();
+    return ApiResponse.ok(page)
+        .withEtags(holds, it -> it.path("name").asText(), AuditArchive::etagOfHold);
   }
 
   private ApiResponse placeHold(ApiCall call) {
@@ -278,7 +295,9 @@ public record AuditRoutes(
     Optional<String> run = fields.text("run");
     String reason = fields.requiredText("reason");
     fields.validate();
-    return ok(archive.placeHold(call.tenant(), name, namespace, run, reason, call.caller().id()));
+    JsonNode hold =
+        join(archive.placeHold(call.tenant(), name, namespace, run, reason, call.caller().id()));
+    return ApiResponse.ok(hold).withEtag(AuditArchive.etagOfHold(hold));
   }
 
   private ApiResponse releaseHold(ApiCall call) {

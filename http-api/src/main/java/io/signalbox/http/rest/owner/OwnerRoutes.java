@@ -14,6 +14,7 @@ import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.catalog.DefinitionOwners;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.reference.ResourceId;
@@ -33,6 +34,7 @@ public record OwnerRoutes(ModuleClients modules) {
                     HttpEndpoint.get(it, call -> respond(call, require(call, "read"))),
                     HttpEndpoint.put(it, Urgency.ORDINARY, this::put)))
         .map(it -> it.anyAuthenticated(OwnerRule.HANDLER))
+        .map(it -> it.method().equals("PUT") ? it.conditional(Precondition.OWNER) : it)
         .toList();
   }
 
@@ -54,6 +56,8 @@ public record OwnerRoutes(ModuleClients modules) {
           "The tool '%s' belongs to its OpenAPI service or MCP server. Change the owner of the service, or add the tool to a team's tools."
               .formatted(id.name()));
     }
+    // The change is derived from this copy, and is not stored if it changes nothing.
+    Precondition.current().check(Precondition.OWNER, () -> Optional.of(current.etag()));
     change.store(modules, call, id, current);
     return respond(call, id);
   }
@@ -76,7 +80,7 @@ public record OwnerRoutes(ModuleClients modules) {
     AccessLevel level = owners.accessOf(call.visibility(), id);
     Optional<Ownership> visible = owners.find(id).filter(_ -> level != AccessLevel.NONE);
     return visible
-        .map(it -> ApiResponse.ok(OwnershipJson.toJson(it, level)))
+        .map(it -> ApiResponse.ok(OwnershipJson.toJson(it, level)).withEtag(it.etag()))
         .orElseThrow(() -> DefinitionGuard.notFound(id));
   }
 

@@ -18,6 +18,7 @@ import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.Catalog;
+import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.support.json.Slip;
@@ -44,7 +45,9 @@ public record ResourceRoutes<T>(ResourceKind<T> kind, ModuleClients modules) {
     var put = HttpEndpoint.put(item, Urgency.ORDINARY, this::put);
     var delete = HttpEndpoint.delete(item, Urgency.URGENT, this::delete);
     var save = guard(put, "write", OwnerRule.DEFINITION_SAVE);
-    Stream<HttpEndpoint> writes = Stream.of(save, guard(delete, "write", OwnerRule.DEFINITION));
+    Stream<HttpEndpoint> writes =
+        Stream.of(save, guard(delete, "write", OwnerRule.DEFINITION))
+            .map(it -> it.conditional(kind.name()));
     return Streams.concat(reads, writes, kind.extraEndpoints(modules).stream()).toList();
   }
 
@@ -88,7 +91,8 @@ public record ResourceRoutes<T>(ResourceKind<T> kind, ModuleClients modules) {
         call.isLimitedToOwn() ? new SettingsResources(List.of()) : configured(call);
     var render = kind.renderer(context(call), page.items()).andThen(configured::markIfShadowed);
     return configured.appendTo(
-        ListResponses.resources(call, page.items(), render, page.nextCursor()));
+        ListResponses.resources(call, page.items(), render, page.nextCursor())
+            .withEtags(page.items(), CatalogResource::name, CatalogResource::etag));
   }
 
   private Catalog.Page findOwnPage(ApiCall call) {
@@ -105,7 +109,10 @@ public record ResourceRoutes<T>(ResourceKind<T> kind, ModuleClients modules) {
   private ApiResponse get(ApiCall call) {
     String name = requireVisibleName(call);
     try {
-      return ApiResponse.ok(configured(call).markIfShadowed(kind.describe(context(call), name)));
+      // The tag is read first, so that it is never newer than the body.
+      String tag = kind.find(context(call), name).etag();
+      ObjectNode body = configured(call).markIfShadowed(kind.describe(context(call), name));
+      return ApiResponse.ok(body).withEtag(tag);
     } catch (ProblemException e) {
       return ApiResponse.ok(findConfigured(call, name, e));
     }
@@ -165,9 +172,9 @@ public record ResourceRoutes<T>(ResourceKind<T> kind, ModuleClients modules) {
   /** Returns the response of a PUT. */
   public ApiResponse toResponse(Catalog.Saved saved) {
     ObjectNode body = kind.describeSaved(saved.resource());
-    return saved.created()
-        ? ApiResponse.created(kind.path() + "/" + saved.resource().name().replace("/", "%2F"), body)
-        : ApiResponse.ok(body);
+    String location = kind.path() + "/" + saved.resource().name().replace("/", "%2F");
+    var response = saved.created() ? ApiResponse.created(location, body) : ApiResponse.ok(body);
+    return response.withEtag(saved.resource().etag());
   }
 
   private static void requireWellFormed(ApiCall call) {

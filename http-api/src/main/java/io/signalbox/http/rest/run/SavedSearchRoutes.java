@@ -9,6 +9,7 @@ import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.core.Urgency;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.view.Views;
 import java.util.HashMap;
@@ -40,14 +41,18 @@ public record SavedSearchRoutes(ModuleClients modules) {
             .inAnyNamespace(),
         HttpEndpoint.put("/v1/searches/{name}", Urgency.ORDINARY, this::save)
             .requires("run:read", OwnerRule.HANDLER)
+            .conditional(Precondition.SEARCH)
             .inAnyNamespace(),
         HttpEndpoint.delete("/v1/searches/{name}", Urgency.ORDINARY, this::delete)
             .requires("run:read", OwnerRule.HANDLER)
+            .conditional(Precondition.SEARCH)
             .inAnyNamespace());
   }
 
   private ApiResponse list(ApiCall call) {
-    return ApiResponse.ok(Map.of("items", join(modules.views().listSearches(call.caller()))));
+    List<Views.Search> all = join(modules.views().listSearches(call.caller()));
+    return ApiResponse.ok(Map.of("items", all))
+        .withEtags(all, Views.Search::id, Views.Search::etag);
   }
 
   private ApiResponse save(ApiCall call) {
@@ -65,7 +70,7 @@ public record SavedSearchRoutes(ModuleClients modules) {
     fields.validate();
     var search = new Views.Search(id, title, query);
     join(modules.views().saveSearch(call.caller(), search));
-    return ApiResponse.ok(search);
+    return ApiResponse.ok(search).withEtag(search.etag());
   }
 
   private ApiResponse delete(ApiCall call) {

@@ -26,9 +26,11 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.protocol.reference.ResourceId;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -49,6 +51,7 @@ public record WorkflowRoutes(ModuleClients modules) {
     return List.of(
         HttpEndpoint.post("/v1/workflows", Urgency.ORDINARY, this::deploy)
             .requires("workflow:write", OwnerRule.DEFINITION_SAVE)
+            .conditional(ResourceId.WORKFLOW)
             .inAnyNamespace(),
         HttpEndpoint.post("/v1/workflows/check", Urgency.ORDINARY, this::check)
             .requires("workflow:read", OwnerRule.HANDLER)
@@ -59,12 +62,14 @@ public record WorkflowRoutes(ModuleClients modules) {
         HttpEndpoint.get("/v1/workflows/{namespace}/{name}", this::versions)
             .requires("workflow:read", OwnerRule.DEFINITION_SHOW),
         HttpEndpoint.delete("/v1/workflows/{namespace}/{name}", Urgency.URGENT, this::deleteAll)
-            .requires("workflow:write", OwnerRule.DEFINITION),
+            .requires("workflow:write", OwnerRule.DEFINITION)
+            .conditional(ResourceId.WORKFLOW),
         HttpEndpoint.get("/v1/workflows/{namespace}/{name}/{version}", this::get)
             .requires("workflow:read", OwnerRule.DEFINITION_SHOW),
         HttpEndpoint.deleteAsync(
                 "/v1/workflows/{namespace}/{name}/{version}", Urgency.URGENT, this::delete)
-            .requires("workflow:write", OwnerRule.DEFINITION),
+            .requires("workflow:write", OwnerRule.DEFINITION)
+            .conditional(Precondition.WORKFLOW_VERSION),
         HttpEndpoint.get("/v1/schedules", this::listSchedules)
             .requires("schedule:read", OwnerRule.HANDLER)
             .inAnyNamespace());
@@ -117,7 +122,8 @@ public record WorkflowRoutes(ModuleClients modules) {
     stored.latest().ifPresent(version -> body.put("latest", version));
     CatalogResource it = stored.resource();
     String location = "/v1/workflows/" + it.namespace() + "/" + it.name() + "/" + it.version();
-    return stored.created() ? ApiResponse.created(location, body) : ApiResponse.ok(body);
+    var response = stored.created() ? ApiResponse.created(location, body) : ApiResponse.ok(body);
+    return response.withEtag(it.etag());
   }
 
   private ApiResponse list(ApiCall call) {
@@ -134,7 +140,10 @@ public record WorkflowRoutes(ModuleClients modules) {
       throw ProblemException.notFound("There is no workflow with this name.")
           .withCode(ErrorCode.WORKFLOW_NOT_FOUND);
     }
-    return listResponse(call, page);
+    // A workflow has the tag of its latest version, which begins the first page.
+    return QueryParameters.cursor(call).isEmpty()
+        ? listResponse(call, page).withEtag(page.items().getFirst().etag())
+        : listResponse(call, page);
   }
 
   private Catalog.Page page(ApiCall call, Optional<String> namespace, Optional<String> name) {
@@ -144,7 +153,7 @@ public record WorkflowRoutes(ModuleClients modules) {
         workflows.list(call.tenant(), namespace, name, limit, QueryParameters.cursor(call)));
   }
 
-  private ApiResponse listResponse(ApiCall call, Catalog.Page page) {
+  private ApiResponse.JsonResponse listResponse(ApiCall call, Catalog.Page page) {
     List<CatalogResource> visible =
         NamespaceScopeGuard.filter(call, page.items(), CatalogResource::namespace);
     WorkflowWarnings warnings = join(WorkflowWarnings.load(modules, call, visible));
@@ -169,14 +178,15 @@ public record WorkflowRoutes(ModuleClients modules) {
     ObjectNode body =
         WorkflowCredentials.addWarnings(workflow.body(), warnings.addTo(toSummary(workflow)));
     body.set("definition", WorkflowCredentials.visibleDefinition(call, workflow));
-    return ApiResponse.ok(body);
+    return ApiResponse.ok(body).withEtag(workflow.etag());
   }
 
   private static ApiResponse yaml(CatalogResource workflow, JsonNode visible) {
     boolean sentAsJson = workflow.source().stripLeading().startsWith("{");
     String text =
         sentAsJson || !visible.equals(workflow.body()) ? toYaml(visible) : workflow.source();
-    return new ApiResponse.RawResponse(HttpResponse.create().withEntity(YAML, text));
+    return new ApiResponse.RawResponse(HttpResponse.create().withEntity(YAML, text))
+        .withHeaders(Map.of("ETag", workflow.etag()));
   }
 
   private static String toYaml(JsonNode definition) {

@@ -5,9 +5,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.audit.CallRetention;
+import io.signalbox.protocol.catalog.Precondition;
 import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,16 +27,9 @@ public record PostgresCallRetention(Database database, RetentionSettings setting
 
   @Override
   public CompletionStage<JsonNode> describe(String tenant) {
-    String sql = "select keep_ms from call_retention where tenant = ?";
     return database.call(
         connection -> {
-          ObjectNode json = Json.object();
-          Sql.RowHandler describe =
-              row -> {
-                Long keep = row.getObject("keep_ms", Long.class);
-                json.put("modelCalls", format(Optional.ofNullable(keep).map(Duration::ofMillis)));
-              };
-          Sql.forEach(connection, sql, describe, tenant);
+          ObjectNode json = describeChoice(connection, tenant);
           ObjectNode configured = json.putObject("configured");
           for (String status : RetentionSettings.STATUSES) {
             settings
@@ -45,12 +41,30 @@ public record PostgresCallRetention(Database database, RetentionSettings setting
         });
   }
 
+  private static ObjectNode describeChoice(Connection connection, String tenant)
+      throws SQLException {
+    ObjectNode json = Json.object();
+    Sql.RowHandler describe =
+        row -> {
+          Long keep = row.getObject("keep_ms", Long.class);
+          json.put("modelCalls", format(Optional.ofNullable(keep).map(Duration::ofMillis)));
+        };
+    Sql.forEach(
+        connection, "select keep_ms from call_retention where tenant = ?", describe, tenant);
+    return json;
+  }
+
   @Override
   public CompletionStage<JsonNode> choose(String tenant, Optional<Duration> keep, String by) {
     AuditNote note = AuditNote.done(tenant, by, "retention.choose", "model-calls");
+    Precondition precondition = Precondition.current();
     return database
         .call(
             it -> {
+              Sql.lock(it, tenant, Precondition.RETENTION);
+              precondition.check(
+                  Precondition.RETENTION,
+                  () -> Optional.of(CallRetention.etagOf(describeChoice(it, tenant))));
               AuditOutbox.store(it, note.with("keep", format(keep)));
               return Sql.update(it, CHOOSE, tenant, keep.map(Duration::toMillis));
             })
