@@ -14,6 +14,7 @@ import { conversationJourneys } from './conversations.mjs'
 import { crewJourneys } from './crews.mjs'
 import { replayJourneys } from './replays.mjs'
 import { crashJourneys, runJourneys } from './runs.mjs'
+import { savingJourneys } from './saving.mjs'
 import { suiteJourneys } from './suites.mjs'
 import { teamJourneys } from './teams.mjs'
 import { toolJourneys } from './tools.mjs'
@@ -60,6 +61,6 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
   // Each of these runs in one tier.
   const groups = long
     ? [[crashJourneys, keyboard], [suiteJourneys, mouse], [evaluationJourneys, keyboard], [administrationJourneys, keyboard], [formJourneys, mouse], [connectionJourneys, mouse], [teamJourneys, mouse]]
-    : [[toolJourneys, mouse], [crewJourneys, keyboard], [conversationJourneys, keyboard]]
+    : [[toolJourneys, mouse], [savingJourneys, mouse], [crewJourneys, keyboard], [conversationJourneys, keyboard]]
   for (const [journeys, user] of groups) for (const [title, journey] of Object.entries(journeys)) go(title, journey, user)
 })

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
-import { gateway, unwrap, type Schemas } from '../api/gateway'
-import { draftQuery, isSuiteNotPassed, loadDraft, saveDraft } from '../drafts/api'
+import type { Schemas } from '../api/gateway'
+import { reconcile, saveResource, type Seen } from '../api/save'
+import { draftQuery, isSuiteNotPassed, saveDraft } from '../drafts/api'
 import { BoundCheck, BoundJson, BoundLines, BoundMultiPicker, BoundNumber, BoundPicker, BoundSelect, BoundText } from '../forms/boundInputs'
 import { definitionOf, type Draft } from '../forms/draft'
 import { FieldRow } from '../forms/inputs'
@@ -19,10 +20,13 @@ const MEMORY_SCOPES = [
   { value: 'crew', description: 'Shared within the crew' },
 ]
 
-const load = async (name: string) => definitionOf(await unwrap(gateway.GET('/v1/agents/{name}', { params: { path: { name } } })))
-const save = (name: string, draft: Draft) =>
-  unwrap(gateway.PUT('/v1/agents/{name}', { params: { path: { name } }, body: draft as Schemas['AgentDefinition'] }))
-const saveAsDraft = (name: string, draft: Draft) => saveDraft({ kind: 'agent', name }, draft)
+const save = (name: string, draft: Draft, seen: Seen | undefined) =>
+  saveResource('/v1/agents/{name}', { params: { path: { name } }, body: draft as Schemas['AgentDefinition'] }, seen)
+const saveAsDraft = (name: string, draft: Draft, seen: Seen | undefined) => saveDraft({ kind: 'agent', name }, draft, seen)
+
+/** Publishing the draft would undo a change of the live agent from which the form was filled. */
+const saveLiveAsDraft = async (name: string, draft: Draft, live: Seen | undefined, replaced: Seen | undefined) =>
+  saveAsDraft(name, await reconcile('/v1/agents/{name}', { path: { name } }, draft, live!) as Draft, replaced)
 
 /** Creates or edits an agent. `done` receives the response, which may have warnings. */
 export function AgentForm({ agent, done }: { agent?: Schemas['Agent']; done: (saved: unknown) => void }) {
@@ -30,17 +34,17 @@ export function AgentForm({ agent, done }: { agent?: Schemas['Agent']; done: (sa
   const label = hasDraft ? 'Replace the draft' : 'Save as draft'
   const advise = (error: Error) => (isSuiteNotPassed(error) ? `Select “${label}”, and then “Run against a suite” on the agent’s page.` : undefined)
   return (
-    <ResourceDialog noun="agent" name={agent?.name} look={agent ? 'plain' : 'main'} initial={definitionOf(agent ?? {})} load={load} save={save} done={done}
-      alternative={agent && { label, save: saveAsDraft, advise }}>
+    <ResourceDialog noun="agent" resource={agent} look={agent ? 'plain' : 'main'} initial={definitionOf(agent ?? {})} save={save} done={done}
+      alternative={agent && { label, resource: hasDraft ?? undefined, save: saveLiveAsDraft, advise }}>
       <AgentFields />
     </ResourceDialog>
   )
 }
 
-export function AgentDraftForm({ draft: { name, definition } }: { draft: Schemas['Draft'] }) {
-  const loadDefinition = async () => definitionOf((await loadDraft({ kind: 'agent', name })).definition)
+export function AgentDraftForm({ draft }: { draft: Schemas['Draft'] }) {
+  const { name, definition } = draft
   return (
-    <ResourceDialog noun="draft" name={name} wording={{ button: 'Edit draft …', title: `Edit the draft of ${name}`, act: 'Save draft' }} initial={definitionOf(definition)} load={loadDefinition} save={saveAsDraft}>
+    <ResourceDialog noun="draft" resource={draft} wording={{ button: 'Edit draft …', title: `Edit the draft of ${name}`, act: 'Save draft' }} initial={definitionOf(definition)} save={saveAsDraft}>
       <AgentFields />
     </ResourceDialog>
   )

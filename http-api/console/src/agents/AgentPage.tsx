@@ -2,6 +2,7 @@ import { useQuery, useSuspenseQuery } from '@tanstack/react-query'
 import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router'
 import { lazy, Suspense, useState } from 'react'
 import { randomId, gateway, unwrap, read, type Schemas } from '../api/gateway'
+import { deleteResource } from '../api/save'
 import { useViewer } from '../api/viewer'
 import { liveQuery } from '../drafts/api'
 import { ActionDialog } from '../forms/ActionDialog'
@@ -38,7 +39,7 @@ export default function AgentPage() {
   const [saved, setSaved] = useState<unknown>()
   return (
     <Page title={heading(name)} lead={agent ? [agent.role, agent.goal].filter(Boolean).join('. ') || agent.model : 'This agent is not live, so it cannot receive messages.'} actions={agent && !isUseOnly(agent) && <>
-      <DeleteDialog kind="agent" name={name} done={() => go({ to: '/agents' })} remove={() => unwrap(gateway.DELETE('/v1/agents/{name}', { params: { path: { name } } }))} />
+      <DeleteDialog kind="agent" name={name} done={() => go({ to: '/agents' })} resource={agent} remove={(seen) => deleteResource('/v1/agents/{name}', { params: { path: { name } } }, seen)} />
       <ShareButton {...owner} ownership={agent.ownership} />
       <ButtonLink look="quiet" href={`/agents/${name}/versions`}>Versions</ButtonLink>
       <AgentForm agent={agent} done={setSaved} />

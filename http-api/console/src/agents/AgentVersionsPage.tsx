@@ -1,9 +1,11 @@
+import { useQuery } from '@tanstack/react-query'
 import { useNavigate, useParams } from '@tanstack/react-router'
 import { useState } from 'react'
 import { stringify } from 'yaml'
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { ApiError, gateway, unwrap, type Schemas } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
-import { saveDraft, useRequiredSuite } from '../drafts/api'
+import { isStale, precondition, type Seen } from '../api/save'
+import { draftQuery, saveDraft, useRequiredSuite } from '../drafts/api'
 import { Diff } from '../editor/Diff'
 import { ActionDialog } from '../forms/ActionDialog'
 import { definitionOf } from '../forms/draft'
@@ -60,7 +62,15 @@ function Comparison({ shown, versions, restored }: ComparisonProps) {
   const navigate = useNavigate()
   const may = usePermissions()
   const required = useRequiredSuite({ kind: 'agent', name }).data
-  const rollBack = () => unwrap(gateway.POST('/v1/agents/{name}/rollback', { params: { path: { name } }, body: { version } }))
+  const draft = useQuery(draftQuery({ kind: 'agent', name })).data ?? undefined
+  async function rollBack(_: unknown, live: Seen<Version> | undefined) {
+    // A deleted agent has no live version.
+    const headers = precondition(live)
+    return unwrap(gateway.POST('/v1/agents/{name}/rollback', { params: { path: { name } }, body: { version }, headers })).catch((error: unknown) => {
+      if (!isStale(error)) throw error
+      throw new ApiError({ ...(error as ApiError).problem, detail: 'Somebody else has changed the agent in the meantime. Cancel to see that version first.' })
+    })
+  }
   return (
     <section className={css.detail} aria-label={`Version ${version}`}>
       <header>
@@ -69,11 +79,11 @@ function Comparison({ shown, versions, restored }: ComparisonProps) {
           <div className={css.tools}>
             {may('agent:write') && versions.some(({ current }) => current) && (
               <ActionDialog button="Save as draft …" title={`Save version ${version} as the draft?`} act="Save as draft"
-                send={() => saveDraft({ kind: 'agent', name }, toDefinition(shown))} done={() => void navigate({ to: '/agents/$name', params: { name } })}>
+                resource={draft} send={(_, seen) => saveDraft({ kind: 'agent', name }, toDefinition(shown), seen)} done={() => void navigate({ to: '/agents/$name', params: { name } })}>
                 <p>You can then run it against a suite and publish it. It replaces the agent’s draft, if there is one.</p>
               </ActionDialog>
             )}
-            <ActionDialog button="Roll back …" look="plain" title={`Roll back to version ${version}?`} act="Roll back" send={rollBack} done={restored}>
+            <ActionDialog button="Roll back …" look="plain" title={`Roll back to version ${version}?`} act="Roll back" resource={versions.find(({ current }) => current)} send={rollBack} done={restored}>
               <p>This definition is saved as a new version and takes effect at once. The other versions are kept.</p>
               {required && <p>It must have passed the suite {required.suite} as that is now. If it has not, select “Save as draft” and run it against the suite.</p>}
             </ActionDialog>

@@ -55,7 +55,7 @@ export function useList<P extends keyof Lists>(path: P, permission: string): Lis
   return useQuery({ ...wholeList(path), enabled: may(permission) }).data ?? []
 }
 
-/** Keeps a form for a new resource from replacing an existing one. */
+/** Refuses a name that is taken, before a request that cannot check that itself. */
 export async function requireNew(path: keyof Lists, noun: string, name: string): Promise<void> {
   if ((await fetchAll<{ name?: string }>(path)).some((item) => item.name === name)) {
     throw new Error(`A ${noun} named “${name}” already exists. Choose another name, or edit that ${noun}.`)

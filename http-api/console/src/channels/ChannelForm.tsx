@@ -1,4 +1,5 @@
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import type { Schemas } from '../api/gateway'
+import { saveResource, type Seen } from '../api/save'
 import { BoundCheck, BoundList, BoundMultiPicker, BoundNumber, BoundPicker, BoundSelect, BoundText } from '../forms/boundInputs'
 import { definitionOf, valueAt, type Draft } from '../forms/draft'
 import { FieldRow } from '../forms/inputs'
@@ -10,16 +11,15 @@ import { KIND_LABELS, withKind, type ChannelKind } from './kinds'
 
 const SECURITY = { '': 'Default (STARTTLS)', starttls: 'STARTTLS', tls: 'TLS', none: 'None' }
 
-const load = async (name: string) => definitionOf(await unwrap(gateway.GET('/v1/channels/{name}', { params: { path: { name } } })))
-const save = (name: string, draft: Draft) =>
-  unwrap(gateway.PUT('/v1/channels/{name}', { params: { path: { name } }, body: { config: {}, ...draft } as Schemas['ChannelDefinition'] }))
+const save = (name: string, draft: Draft, seen: Seen | undefined) =>
+  saveResource('/v1/channels/{name}', { params: { path: { name } }, body: { config: {}, ...draft } as Schemas['ChannelDefinition'] }, seen)
 
 /** Creates or edits a notification channel. A new one belongs to `team`, if that is given. */
 export function ChannelForm({ channel, team, done }: { channel?: Schemas['Channel']; team?: string; done: (saved: unknown) => void }) {
   const initial = channel ? definitionOf(channel) : withKind({ team }, 'slack')
   return (
-    <ResourceDialog noun="channel" name={channel?.name} look={team ? 'plain' : undefined} initial={initial} done={done}
-      load={(name) => load(ownedName(team, name))} save={(name, draft) => save(ownedName(team, name), draft)}><ChannelFields /></ResourceDialog>
+    <ResourceDialog noun="channel" resource={channel} look={team ? 'plain' : undefined} initial={initial} done={done}
+      save={(name, draft, seen) => save(ownedName(team, name), draft, seen)}><ChannelFields /></ResourceDialog>
   )
 }
 

@@ -1,4 +1,5 @@
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import type { Schemas } from '../api/gateway'
+import { deleteResource } from '../api/save'
 import { DeleteDialog } from '../ui/DeleteDialog'
 import { Table, type Column } from '../ui/Table'
 import { formatPrincipal, joinWords } from '../workflow/names'
@@ -24,7 +25,8 @@ export function ChannelTable({ rows, ready = true, more, mayWrite, onSaved }: Pr
         <DeleteDialog
           kind="channel"
           name={channel.name}
-          remove={() => unwrap(gateway.DELETE('/v1/channels/{name}', { params: { path: { name: channel.name } } }))}
+          resource={channel}
+          remove={(seen) => deleteResource('/v1/channels/{name}', { params: { path: { name: channel.name } } }, seen)}
         />
       </>
     ),

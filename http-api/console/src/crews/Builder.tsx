@@ -1,10 +1,10 @@
-import { useMutation, useQuery, useQueryClient, type QueryClient } from '@tanstack/react-query'
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useNavigate } from '@tanstack/react-router'
 import { Fragment, useState } from 'react'
-import { gateway, unwrap, read, ApiError, type Schemas } from '../api/gateway'
-import { requireNew } from '../api/lists'
+import { read, ApiError, type Schemas } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
-import { draftQuery, isSuiteNotPassed, saveDraft } from '../drafts/api'
+import { asSeen, NEW, reconcile, saveResource } from '../api/save'
+import { isSuiteNotPassed, saveDraft } from '../drafts/api'
 import { CheckInput, SelectInput, TextInput } from '../forms/inputs'
 import { Button } from '../ui/Button'
 import { splitList } from '../ui/formValues'
@@ -14,18 +14,12 @@ import { stopValue, withStopCondition, has, nameOf, formatPointer, NEW_CREW, PRO
 
 interface Part { crew: Crew; set: (change: Partial<Crew>) => void }
 
-/** Returns the digest of the crew's draft, or else its live version. */
-async function loadRevision(cache: QueryClient, name: string): Promise<string> {
-  const draft = await cache.fetchQuery(draftQuery({ kind: 'crew', name }))
-  return draft?.digest ?? (await cache.fetchQuery({ ...read('/v1/crews/{name}', { path: { name } }), staleTime: 0 })).version
-}
-
 /** Creates or edits a crew in a form, or edits its draft if it has one. Settings that have no field here are preserved. */
 export function Builder({ kept, draft }: { kept?: Schemas['Crew']; draft?: Schemas['Draft'] | null }) {
-  // The form follows the stored crew until the user edits it. `base` is the revision on which the edits began.
-  const [edits, setEdits] = useState<{ crew: Crew; base: string }>()
+  // The form follows the stored crew until the user edits it. `base` holds the versions on which the edits began.
+  const [edits, setEdits] = useState<{ crew: Crew; base: { kept: typeof kept; draft: typeof draft } }>()
   const crew = edits?.crew ?? (draft?.definition as Crew | undefined) ?? kept ?? NEW_CREW
-  const base = edits?.base ?? draft?.digest ?? kept?.version ?? ''
+  const base = edits?.base ?? { kept, draft }
   const isNew = !kept && !draft
   const [name, setName] = useState(kept?.name ?? draft?.name ?? '')
   const agents = useQuery(read('/v1/agents', { query: { limit: 500 } })).data?.items.map((it) => it.name).sort() ?? []
@@ -34,14 +28,12 @@ export function Builder({ kept, draft }: { kept?: Schemas['Crew']; draft?: Schem
   const may = usePermissions()
   const keep = useMutation({
     mutationFn: async (asDraft: boolean) => {
-      if (isNew) await requireNew('/v1/crews', 'crew', name)
-      const stored = isNew ? base : await loadRevision(cache, name)
-      if (stored !== base) {
-        setEdits({ crew, base: stored })
-        throw new Error(`The crew ${name} or its draft was changed after you began to edit it. Reload the page to see that change, or save again to replace it.`)
+      if (asDraft) {
+        // Publishing the draft would undo a change of the live crew on which the edits began.
+        const definition = base.draft ? toRequest(crew) : await reconcile('/v1/crews/{name}', { path: { name } }, toRequest(crew), asSeen(base.kept!))
+        return saveDraft({ kind: 'crew', name }, definition, asSeen(base.draft ?? NEW)).then(() => 'Saved as the draft.')
       }
-      if (asDraft) return saveDraft({ kind: 'crew', name }, toRequest(crew)).then(() => 'Saved as the draft.')
-      const { version } = await unwrap<Schemas['Crew']>(gateway.PUT('/v1/crews/{name}', { params: { path: { name } }, body: toRequest(crew) }))
+      const { version } = await saveResource('/v1/crews/{name}', { params: { path: { name } }, body: toRequest(crew) }, asSeen(base.kept))
       return `Saved as version ${version}.`
     },
     onSuccess: async (_, asDraft) => {
@@ -57,9 +49,9 @@ export function Builder({ kept, draft }: { kept?: Schemas['Crew']; draft?: Schem
   const set = (more: Partial<Crew>) => { keep.reset(); setEdits({ crew: { ...crew, ...more }, base }) }
   const faults = keep.error instanceof ApiError ? keep.error.problem.errors : undefined
   return (
-    <form className={css.form} onSubmit={(event) => { event.preventDefault(); keep.mutate(!!draft) }}>
+    <form className={css.form} onSubmit={(event) => { event.preventDefault(); keep.mutate(!!base.draft) }}>
       {/* The fields keep their own text, so they start again with each revision. */}
-      <Fragment key={base}>
+      <Fragment key={base.draft?.digest ?? base.kept?.version}>
         <Card title="General" lead={draft && 'This form edits the draft.'}>
           <div className={css.row}>
             {isNew && <TextInput label="Name" required onChange={(text) => setName(text.trim().replace(/\s+/g, '-'))} />}
@@ -91,8 +83,8 @@ export function Builder({ kept, draft }: { kept?: Schemas['Crew']; draft?: Schem
       {keep.error && <div role="alert" className={css.fault}>{faults?.map(({ pointer, message }) => <p key={pointer + message}>{formatPointer(pointer)}{pointer && ': '}{message}</p>) ?? keep.error.message}</div>}
       {isSuiteNotPassed(keep.error) && <p>Select “Save as draft”, and then “Run against a suite” at the top of this page.</p>}
       <p className={css.acts}>
-        <Button type="submit" look="main" isDisabled={keep.isPending}>{draft ? 'Save draft' : 'Save crew'}</Button>
-        {kept && !draft && may('workflow:write') && <Button isDisabled={keep.isPending} onPress={() => keep.mutate(true)}>Save as draft</Button>}
+        <Button type="submit" look="main" isDisabled={keep.isPending}>{base.draft ? 'Save draft' : 'Save crew'}</Button>
+        {kept && !base.draft && may('workflow:write') && <Button isDisabled={keep.isPending} onPress={() => keep.mutate(true)}>Save as draft</Button>}
         <span role="status" className="quiet">{keep.data}</span>
       </p>
     </form>

@@ -2,6 +2,7 @@ import { useSuspenseQuery } from '@tanstack/react-query'
 import { useNavigate, useParams } from '@tanstack/react-router'
 import { lazy, Suspense } from 'react'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { deleteResource } from '../api/save'
 import { draftQuery, liveQuery } from '../drafts/api'
 import { ActionDialog } from '../forms/ActionDialog'
 import { isUseOnly, ShareButton } from '../teams/Ownership'
@@ -43,7 +44,7 @@ function OwnCrew({ name, crew }: { name: string; crew: Crew | null }) {
   const editor = `/workflows/crews/${name}`
   return (
     <Page title={heading(name)} lead={crew ? crew.description : 'This crew is not live, so it cannot be started.'} actions={crew && <>
-      <DeleteDialog kind="crew" name={name} done={() => go({ to: '/crews' })} remove={() => unwrap(gateway.DELETE('/v1/crews/{name}', { params: { path: { name } } }))}>
+      <DeleteDialog kind="crew" name={name} done={() => go({ to: '/crews' })} resource={crew} remove={(seen) => deleteResource('/v1/crews/{name}', { params: { path: { name } } }, seen)}>
         <p>Its agents are kept.</p>
       </DeleteDialog>
       <ShareButton {...owner} ownership={crew.ownership} />

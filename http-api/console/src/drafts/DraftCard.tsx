@@ -40,10 +40,10 @@ export default function DraftCard({ owner, isNew, edit }: { owner: Owner; isNew:
   const isExplainedBelow = requirements.some((it) => it.detail && detail.includes(it.detail))
   const runnable = requirements.filter((it) => mayEvaluate(grants, it))
   const liveState = isNew ? `The ${owner.kind} does not exist until you publish.` : `The live ${owner.kind} stays as it is until you publish.`
-  // The digest is the key of the dialogs, so that they close if another user changes the draft while one is open.
+  // The digest is the key of the dialog that publishes, so that it closes if another user changes the draft.
   return (
     <Card title="Draft" lead={`Draft ${shortDigest(digest)} was saved by ${formatPrincipal(author)}, ${moment(updatedAt)}. ${liveState}`} actions={may(writePermission(owner)) && <>
-      <ActionDialog key={`discard ${digest}`} button="Discard …" title="Discard the draft?" act="Discard" stop send={() => discardDraft(owner)} done={() => setDiscarded(true)}>
+      <ActionDialog button="Discard …" title="Discard the draft?" act="Discard" stop resource={draft} send={(_, seen) => discardDraft(owner, seen)} done={() => setDiscarded(true)}>
         <p>{isNew ? `The ${owner.kind} has no live version, so its whole definition is lost.` : `Its changes are lost. The live ${owner.kind} stays as it is.`}</p>
       </ActionDialog>
       {edit?.(draft)}

@@ -3,6 +3,7 @@ import { useState } from 'react'
 import type { Schemas } from '../api/gateway'
 import { useList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
+import { NEW, useSeen } from '../api/save'
 import { exactPercent, parsePassRate } from '../evaluations/report'
 import { ActionDialog } from '../forms/ActionDialog'
 import { DialogButton, DialogForm } from '../forms/dialogs'
@@ -10,7 +11,7 @@ import { FieldRow, TextInput } from '../forms/inputs'
 import { parseAmount, parseName } from '../ui/formValues'
 import { Picker } from '../ui/Picker'
 import { countOf } from '../ui/quantities'
-import { setRequiredSuite, useRequiredSuite, type Owner } from './api'
+import { removeRequiredSuite, setRequiredSuite, useRequiredSuite, type Owner } from './api'
 import css from './Drafts.module.css'
 
 /** Names the suite that a change of an agent or a crew must pass. An administrator can change it. */
@@ -32,7 +33,7 @@ export default function RequiredSuite({ owner }: { owner: Owner }) {
         <div>
           <DialogButton button={required ? 'Change requirement …' : 'Require a suite …'} look="plain"><RequirementForm owner={owner} required={required} /></DialogButton>
           {required && (
-            <ActionDialog button="Stop requiring …" title={`Stop requiring ${required.suite}?`} act="Stop requiring" stop send={() => setRequiredSuite(owner, undefined)}>
+            <ActionDialog button="Stop requiring …" title={`Stop requiring ${required.suite}?`} act="Stop requiring" stop resource={required} send={(_, seen) => removeRequiredSuite(owner, seen)}>
               <p>A change of {owner.name} can then become live without a test.</p>
             </ActionDialog>
           )}
@@ -42,12 +43,13 @@ export default function RequiredSuite({ owner }: { owner: Owner }) {
   )
 }
 
-function RequirementForm({ owner, required }: { owner: Owner; required: Schemas['RequiredSuite'] | null }) {
+function RequirementForm({ owner, required: shown }: { owner: Owner; required: Schemas['RequiredSuite'] | null }) {
+  const required = useSeen(shown)
   const suites = useList('/v1/suites', 'suite:read')
   const [suite, setSuite] = useState(required?.suite ?? '')
   const [passRate, setPassRate] = useState(exactPercent(required?.minPassRate ?? 1))
   const [repeats, setRepeats] = useState(String(required?.minRepeats ?? 1))
-  const send = () => setRequiredSuite(owner, { suite: parseName('Suite', suite), minPassRate: parsePassRate(passRate), minRepeats: parseAmount('Fewest repeats', repeats, 'whole') ?? 1 })
+  const send = () => setRequiredSuite(owner, { suite: parseName('Suite', suite), minPassRate: parsePassRate(passRate), minRepeats: parseAmount('Fewest repeats', repeats, 'whole') ?? 1 }, required ?? NEW)
   return (
     <DialogForm title={`Require a suite for ${owner.name}`} send={send} labels={{ minRepeats: 'Fewest repeats' }}>
       <p>Every change must then pass the suite as a draft before it becomes live. This includes a roll-back and a deployment.</p>

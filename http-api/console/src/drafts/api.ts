@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query'
-import { ApiError, gateway, unwrap, type Schemas } from '../api/gateway'
+import { ApiError, gateway, nullIfAbsent, unwrap, type Schemas } from '../api/gateway'
+import { deleteResource, saveResource, type Seen } from '../api/save'
 
 /** An agent or a crew. Both have the same routes for drafts. */
 export interface Owner { kind: 'agent' | 'crew'; name: string }
@@ -8,19 +9,13 @@ export interface Owner { kind: 'agent' | 'crew'; name: string }
 const pathOf = <T extends 'draft' | 'publish' | 'required-suite'>({ kind }: Owner, route: T) => `/v1/${kind}s/{name}/${route}` as `/v1/agents/{name}/${T}`
 const paramsOf = ({ name }: Owner) => ({ path: { name } })
 
-function nullIfAbsent(error: unknown): null {
-  if (error instanceof ApiError && error.problem.status === 404) return null
-  throw error
-}
-
 export const loadDraft = (owner: Owner) => unwrap(gateway.GET(pathOf(owner, 'draft'), { params: paramsOf(owner) }))
-export const saveDraft = (owner: Owner, definition: object) => unwrap(gateway.PUT(pathOf(owner, 'draft'), { params: paramsOf(owner), body: definition as never }))
-export const discardDraft = (owner: Owner) => unwrap(gateway.DELETE(pathOf(owner, 'draft'), { params: paramsOf(owner) }))
+export const saveDraft = (owner: Owner, definition: object, seen: Seen | undefined) => saveResource(pathOf(owner, 'draft'), { params: paramsOf(owner), body: definition as never }, seen)
+export const discardDraft = (owner: Owner, seen: Seen) => deleteResource(pathOf(owner, 'draft'), { params: paramsOf(owner) }, seen)
 export const publishDraft = (owner: Owner, digest: string) => unwrap<unknown>(gateway.POST(pathOf(owner, 'publish'), { params: paramsOf(owner), body: { digest } }))
 
-export const setRequiredSuite = (owner: Owner, body: Schemas['RequiredSuite'] | undefined) => unwrap<unknown>(body
-  ? gateway.PUT(pathOf(owner, 'required-suite'), { params: paramsOf(owner), body })
-  : gateway.DELETE(pathOf(owner, 'required-suite'), { params: paramsOf(owner) }))
+export const setRequiredSuite = (owner: Owner, body: Schemas['RequiredSuite'], seen: Seen | undefined) => saveResource(pathOf(owner, 'required-suite'), { params: paramsOf(owner), body }, seen)
+export const removeRequiredSuite = (owner: Owner, seen: Seen) => deleteResource(pathOf(owner, 'required-suite'), { params: paramsOf(owner) }, seen)
 
 /** The query for the draft. Its data is null if there is none. */
 export const draftQuery = (owner: Owner) => ({ queryKey: ['draft', owner], queryFn: () => loadDraft(owner).catch(nullIfAbsent), staleTime: 0 })

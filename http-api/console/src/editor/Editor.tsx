@@ -207,7 +207,7 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
       </div>
       <Suspense>
         {dialog === 'publish' && (
-          <Publish base={base} newest={newest} text={text} underWay={underWay} close={() => setDialog(null)}
+          <Publish namespace={namespace} name={name} base={base} newest={newest} text={text} underWay={underWay} close={() => setDialog(null)}
             published={(version) => {
               queries.setQueryData(versions(namespace, name).queryKey, (old) => [{ namespace, name, version: version.version, digest: '', createdAt: new Date().toISOString() }, ...(old ?? [])])
               replace(`Published version ${version.version}.`, version.text, version)

@@ -2,7 +2,8 @@ import { useMutation, useQuery } from '@tanstack/react-query'
 import { useMemo, useState, type ReactNode } from 'react'
 import { Heading } from 'react-aria-components'
 import { ApiError } from '../api/gateway'
-import { ModalDialog } from '../forms/dialogs'
+import { isStale } from '../api/save'
+import { CancelButton, ModalDialog } from '../forms/dialogs'
 import { TextInput } from '../forms/inputs'
 import { Button } from '../ui/Button'
 import { changes } from '../workflow/changes'
@@ -12,7 +13,8 @@ import { merge, merged } from '../workflow/merge'
 import { heading } from '../workflow/names'
 import { apply } from '../workflow/text'
 import { every, read } from '../workflow/tree'
-import { deploy, source } from './calls'
+import { source } from './calls'
+import { deploy } from './deploy'
 import { Diff, ChangeList } from './Diff'
 import { isSettings } from '../workflow/check'
 import type { Version } from './draft'
@@ -35,24 +37,24 @@ export function nextVersion(version: string | null): string {
 /** Continues the numbers that a file with the version 0.0.0-auto gets, so that the file can still be deployed. */
 const nextAutomatic = (version: string | null) => /^0\.0\.\d+$/.test(version ?? '') && `0.0.${Number(version!.slice(4)) + 1}`
 
-interface PublishProps { base: Version | null; newest: string | null; text: string; underWay: number; close: () => void; published: (version: Version) => void; overtaken: () => Promise<void> }
+interface PublishProps { namespace: string; name: string; base: Version | null; newest: string | null; text: string; underWay: number; close: () => void; published: (version: Version) => void; overtaken: () => Promise<void> }
 
 /** Shows the changes in words and as a diff, and publishes them as a new version. */
-export function Publish({ base, newest, text, underWay, close, published, overtaken }: PublishProps) {
+export function Publish({ namespace, name, base, newest, text, underWay, close, published, overtaken }: PublishProps) {
   const [version, setVersion] = useState(() => (isSettings(read(text)) && nextAutomatic(newest)) || nextVersion(newest))
   const after = useMemo(() => apply(text, put(read(text), [], ['document', 'version'], version)), [text, version])
-  const { mutate, isPending, error } = useMutation({ mutationFn: () => deploy(after), onSuccess: () => published({ version, text: after }) })
+  const { mutate, isPending, error } = useMutation({ mutationFn: () => deploy(after, namespace, name, base ? [base.version, newest] : []), onSuccess: () => published({ version, text: after }) })
   const problem = error instanceof ApiError ? error.problem : null
-  const faster = problem?.status === 409
+  const faster = problem?.status === 409 || isStale(error)
   return (
     <Sheet title={`Publish version ${version}?`} close={close}>
       <p>New runs will use this version.{underWay > 0 && base && ` The ${underWay === 1 ? 'run' : `${underWay} runs`} in progress ${underWay === 1 ? 'stays' : 'stay'} on the version ${underWay === 1 ? 'it' : 'they'} started with.`}</p>
       <ChangeList changes={base ? changes(base.text, text) : ['New workflow', ...[...every(read(text).main)].map((step) => `${heading(step.name)}: ${describeStep(step)}`)]} />
       <Diff before={base?.text ?? ''} after={after} />
-      {error && <p role="alert" className={css.refusal}>{faster ? `Another user has already published version ${version}.` : problem ? [problem.detail || problem.title, ...(problem.errors ?? []).map(({ message }) => message)].join(' ') : error.message}</p>}
+      {error && <p role="alert" className={css.refusal}>{isStale(error) ? 'Somebody else has published a version that your draft does not contain. Merge it first, so that their change is kept.' : faster ? `Another user has already published version ${version}.` : problem ? [problem.detail || problem.title, ...(problem.errors ?? []).map(({ message }) => message)].join(' ') : error.message}</p>}
       <TextInput label="Version" kind="code" value={version} onChange={(text) => setVersion(text.trim())} />
       <footer>
-        <Button onPress={close}>Cancel</Button>
+        <CancelButton />
         {faster ? <Button look="main" onPress={() => void overtaken()}>Merge …</Button> : <Button look="main" isDisabled={isPending || version === ''} onPress={() => mutate()}>Publish</Button>}
       </footer>
     </Sheet>
@@ -90,7 +92,7 @@ export function Merge({ namespace, name, base, newest, text, close, merged: done
         </div>
       )}
       <Diff before={theirs} after={result} />
-      <footer><Button onPress={close}>Cancel</Button><Button look="main" onPress={() => done(result, { version: newest, text: theirs })}>Merge</Button></footer>
+      <footer><CancelButton /><Button look="main" onPress={() => done(result, { version: newest, text: theirs })}>Merge</Button></footer>
     </Sheet>
   )
 }

@@ -24,8 +24,6 @@ export const source = (namespace: string, name: string, version: string | null) 
   queryFn: async () => (version === null ? '' : String(await unwrap(gateway.GET('/v1/workflows/{namespace}/{name}/{version}', { params: { path: { namespace, name, version }, query: { format: 'yaml' } }, parseAs: 'text' })))),
 })
 
-export const deploy = (text: string) => unwrap<Schemas['DeployedWorkflow']>(gateway.POST('/v1/workflows', { body: text, bodySerializer: String, headers: { 'Content-Type': 'application/yaml' } }) as never)
-
 export interface Validation { faults: ValidationError[]; warnings?: ValidationError[] }
 
 /** Returns the gateway's errors and warnings for a definition. */

@@ -1,5 +1,6 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
+import { isStale, useSeen, type Seen } from '../api/save'
 import { formatFieldError } from '../ui/fieldError'
 import { MultiPicker, Picker, type Choice } from '../ui/Picker'
 import { heading } from '../workflow/names'
@@ -33,19 +34,21 @@ export interface Field<Name extends string = string> {
 
 export type FormValues<Name extends string = string> = Record<Name, string>
 
-interface ActionProps<Name extends string, Result> extends SubmitProps {
+interface ActionProps<Name extends string, Result, Resource> extends SubmitProps {
   fields?: Field<Name>[]
-  send: (values: FormValues<Name>) => Promise<Result>
+  /** The resource that the action changes. `send` receives it as it was when the dialog opened. */
+  resource?: Resource
+  send: (values: FormValues<Name>, seen: Seen<Resource>) => Promise<Result>
   done?: (result: Result) => unknown
   failed?: () => void
 }
 
 /** A button that asks for a confirmation and a few texts. Its dialog closes when the page shows the result. */
-export function ActionDialog<Name extends string, Result>({
+export function ActionDialog<Name extends string, Result, Resource = undefined>({
   button,
   look,
   ...action
-}: DialogButtonProps & ActionProps<Name, Result>) {
+}: DialogButtonProps & ActionProps<Name, Result, Resource>) {
   return (
     <DialogButton button={button} look={look} size="small">
       <ActionForm {...action} />
@@ -53,10 +56,11 @@ export function ActionDialog<Name extends string, Result>({
   )
 }
 
-function ActionForm<Name extends string, Result>(props: ActionProps<Name, Result>) {
-  const { fields = [], send, done, failed, ready = true, children, ...layout } = props
+function ActionForm<Name extends string, Result, Resource = undefined>(props: ActionProps<Name, Result, Resource>) {
+  const { fields = [], resource, send, done, failed, ready = true, children, ...layout } = props
   const cache = useQueryClient()
   const close = useCloseDialog()
+  const seen = useSeen(resource as Resource)
   const [typed, setTyped] = useState<Partial<FormValues<Name>>>({})
   const values = Object.fromEntries(
     fields.map(({ name, value = '' }) => [name, typed[name] ?? value]),
@@ -65,12 +69,15 @@ function ActionForm<Name extends string, Result>(props: ActionProps<Name, Result
   // Enter in a field would confirm a dialog that needs no input.
   const [focusesField] = useState(!isReady)
   const action = useMutation({
-    mutationFn: () => send(values),
+    mutationFn: () => send(values, seen),
     onSuccess: async (result) => {
       await done?.(result)
       await cache.invalidateQueries()
     },
-    onError: failed,
+    onError: (error) => {
+      failed?.()
+      if (isStale(error)) void cache.invalidateQueries()
+    },
   })
   const invalid = fieldErrorsOf(action.error)
   const elsewhere = invalid.filter((error) => !fields.some(({ name }) => isAbout(error, `/${name}`)))

@@ -8,7 +8,7 @@ import {
   type ReactNode,
   type SetStateAction,
 } from 'react'
-import { ApiError } from '../api/gateway'
+import { useSeen, type Seen } from '../api/save'
 import { Button } from '../ui/Button'
 import { formatFieldError } from '../ui/fieldError'
 import { DialogButton, fieldErrorsOf, FormLayout, useCloseDialog } from './dialogs'
@@ -51,12 +51,11 @@ export function useField<T>(pointer: string, label: string) {
 interface Props<T> {
   /** The kind of resource in words, such as "guardrail". */
   noun: string
-  /** The name of the resource to edit. Without it, the dialog asks for the name of a new one. */
-  name?: string
+  /** The resource to edit. Without it, the dialog asks for the name of a new one. */
+  resource: { name?: string } | undefined
   initial: Draft
-  /** Fetches the stored definition, so that a save never replaces one that the user has not seen. */
-  load: (name: string) => Promise<Draft>
-  save: (name: string, draft: Draft) => Promise<T>
+  /** Receives the resource as it was when the dialog opened. */
+  save: (name: string, draft: Draft, seen: Seen | undefined) => Promise<T>
   done?: (saved: T, name: string) => void
   look?: 'quiet' | 'plain' | 'main'
   /** Replaces the label of the button, the title and the label of the button that saves. */
@@ -65,7 +64,9 @@ interface Props<T> {
   alternative?:
     | {
         label: string
-        save: (name: string, draft: Draft) => Promise<unknown>
+        /** The resource that this way replaces, if it exists. */
+        resource: object | undefined
+        save: (name: string, draft: Draft, seen: Seen | undefined, replaced: Seen | undefined) => Promise<unknown>
         advise: (error: Error) => string | undefined
       }
     | undefined
@@ -74,33 +75,28 @@ interface Props<T> {
 
 /** A button that opens the form of a resource. The fields in `children` edit a draft that is saved as a whole. */
 export function ResourceDialog<T>(props: Props<T>) {
-  const { noun, name, look = name ? 'quiet' : 'main' } = props
+  const { noun, resource, look = resource ? 'quiet' : 'main' } = props
   return (
-    <DialogButton look={look} button={props.wording?.button ?? (name ? 'Edit …' : `New ${noun} …`)}>
+    <DialogButton look={look} button={props.wording?.button ?? (resource ? 'Edit …' : `New ${noun} …`)}>
       <ResourceForm {...props} />
     </DialogButton>
   )
 }
 
-function ResourceForm<T>({ noun, name, initial, load, save, done, wording, alternative, children }: Props<T>) {
+function ResourceForm<T>({ noun, resource, initial, save, done, wording, alternative, children }: Props<T>) {
   const close = useCloseDialog()
   const cache = useQueryClient()
-  const [original] = useState(initial)
+  const seen = useSeen(resource)
+  const replaced = useSeen(alternative?.resource)
+  const name = seen?.name
   const [draft, setDraft] = useState(initial)
   const [newName, setNewName] = useState('')
   const [visible, setVisible] = useState<string[]>([])
   const target = name ?? newName.trim()
   const submit = useMutation({
     mutationFn: async (isAlternative: boolean) => {
-      const stored = await load(target).catch(nullIfAbsent)
-      if (stored && !name) throw new Error(`The ${noun} ${target} already exists. Choose another name.`)
-      if (name && JSON.stringify(stored) !== JSON.stringify(original)) {
-        throw new Error(
-          `The ${noun} ${name} was changed or deleted after you opened this form. Cancel and open it again.`,
-        )
-      }
-      if (isAlternative) await alternative!.save(target, draft)
-      else return { saved: await save(target, draft) }
+      if (isAlternative) await alternative!.save(target, draft, seen, replaced)
+      else return { saved: await save(target, draft, seen) }
     },
     onSuccess: (result) => {
       close()
@@ -143,11 +139,6 @@ function ResourceForm<T>({ noun, name, initial, load, save, done, wording, alter
       <FormContext value={{ draft, setDraft, errors, setVisible }}>{children}</FormContext>
     </FormLayout>
   )
-}
-
-function nullIfAbsent(error: unknown): null {
-  if (error instanceof ApiError && error.problem.status === 404) return null
-  throw error
 }
 
 /** A group of rarely needed fields. It opens when the gateway reports an error. */

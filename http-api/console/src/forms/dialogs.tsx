@@ -1,5 +1,14 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
-import { useContext, useId, type ReactNode, type SyntheticEvent } from 'react'
+import {
+  createContext,
+  useContext,
+  useEffect,
+  useId,
+  useRef,
+  useState,
+  type ReactNode,
+  type SyntheticEvent,
+} from 'react'
 import { Dialog, DialogTrigger, Heading, Modal, ModalOverlay, OverlayTriggerStateContext } from 'react-aria-components'
 import { ApiError } from '../api/gateway'
 import { heading } from '../workflow/names'
@@ -7,26 +16,60 @@ import { Button } from '../ui/Button'
 import { formatFieldError } from '../ui/fieldError'
 import { focusEmptyField } from './focusEmptyField'
 import css from './Forms.module.css'
+import { useUnsavedInput } from './useUnsavedInput'
 
 interface ModalDialogProps {
-  /** A click beside a small dialog closes it. Larger ones hold too much input to lose it that way. */
   size?: 'small' | 'medium' | 'large'
   /** Makes the dialog open for as long as it is rendered. Without it, the surrounding button opens the dialog. */
   onClose?: () => void
   children: ReactNode
 }
 
-/** The window of every dialog. It keeps the focus inside, and returns it when it closes. */
+const DialogContext = createContext({ close: () => {}, cancel: () => {} })
+
+/**
+ * The window of every dialog. It keeps the focus inside, and returns it when it closes.
+ * It asks before it discards changed fields, and keeps a `footer` in sight.
+ */
 export function ModalDialog({ size = 'medium', onClose, children }: ModalDialogProps) {
+  const trigger = useContext(OverlayTriggerStateContext)
+  const { ref, hasChanges } = useUnsavedInput()
+  const [isAsking, setAsking] = useState(false)
+  const close = () => {
+    setAsking(false)
+    if (onClose) onClose()
+    else trigger?.close()
+  }
+  const cancel = () => (hasChanges() ? setAsking(true) : close())
   return (
-    <ModalOverlay
-      className={css.overlay!}
-      isDismissable={size === 'small'}
-      {...(onClose && { isOpen: true, onOpenChange: onClose })}
-    >
+    <ModalOverlay className={css.overlay!} isDismissable isOpen={!!onClose || !!trigger?.isOpen} onOpenChange={cancel}>
       <Modal>
-        <Dialog className={css.dialog!} data-size={size}>
-          {children}
+        <Dialog ref={ref} className={css.dialog!} data-size={size}>
+          <DialogContext value={{ close, cancel }}>{children}</DialogContext>
+        </Dialog>
+        {isAsking && <DiscardQuestion keep={() => setAsking(false)} discard={close} />}
+      </Modal>
+    </ModalOverlay>
+  )
+}
+
+function DiscardQuestion({ keep, discard }: { keep: () => void; discard: () => void }) {
+  return (
+    <ModalOverlay className={css.overlay!} isDismissable isOpen onOpenChange={keep}>
+      <Modal>
+        <Dialog slot={null} role="alertdialog" className={css.dialog!}>
+          <div className={css.fields}>
+            <Heading slot="title">Discard your changes?</Heading>
+            <p>They have not been saved.</p>
+          </div>
+          <footer>
+            <Button look="stop" onPress={discard}>
+              Discard
+            </Button>
+            <Button look="main" onPress={keep}>
+              Keep editing
+            </Button>
+          </footer>
         </Dialog>
       </Modal>
     </ModalOverlay>
@@ -52,10 +95,16 @@ export function DialogButton({
   )
 }
 
-/** Returns a function that closes the surrounding dialog. */
-export function useCloseDialog(): () => void {
-  const dialog = useContext(OverlayTriggerStateContext)
-  return () => dialog?.close()
+/** Returns a function that closes the surrounding dialog without a question, as after a save. */
+export const useCloseDialog = (): (() => void) => useContext(DialogContext).close
+
+/** The button that closes the surrounding dialog as Escape does. */
+export function CancelButton() {
+  return (
+    <Button look="quiet" onPress={useContext(DialogContext).cancel}>
+      Cancel
+    </Button>
+  )
 }
 
 export interface SubmitProps {
@@ -81,7 +130,12 @@ interface FormLayoutProps extends SubmitProps {
 /** The title, fields, errors and buttons of every form in a dialog. */
 export function FormLayout(props: FormLayoutProps) {
   const { title, act = 'Save', stop, ready = true, isPending, errors, focusesField = true } = props
-  const close = useCloseDialog()
+  const alert = useRef<HTMLDivElement>(null)
+  const hasFailed = errors.length > 0 && !isPending
+  // The buttons are always in sight, but the end of a long form is not.
+  useEffect(() => {
+    if (hasFailed) alert.current?.scrollIntoView({ block: 'nearest' })
+  }, [hasFailed])
   const submit = (event: SyntheticEvent) => {
     event.preventDefault()
     // React passes the event on to a form from which this dialog was opened.
@@ -90,24 +144,24 @@ export function FormLayout(props: FormLayoutProps) {
   }
   return (
     <form ref={focusesField ? focusEmptyField : undefined} onSubmit={submit}>
-      <Heading slot="title">{title}</Heading>
-      {props.children}
-      {errors.length > 0 && (
-        <div role="alert" className={css.fault}>
-          {errors.map((line) => (
-            <p key={line}>{line}</p>
-          ))}
-        </div>
-      )}
-      <div className={css.acts}>
-        <Button look="quiet" onPress={close}>
-          Cancel
-        </Button>
+      <div className={css.fields}>
+        <Heading slot="title">{title}</Heading>
+        {props.children}
+        {errors.length > 0 && (
+          <div ref={alert} role="alert" className={css.fault}>
+            {errors.map((line) => (
+              <p key={line}>{line}</p>
+            ))}
+          </div>
+        )}
+      </div>
+      <footer>
+        <CancelButton />
         {props.otherButton}
         <Button type="submit" look={stop ? 'stop' : 'main'} isDisabled={!ready} isPending={isPending}>
           {act}
         </Button>
-      </div>
+      </footer>
     </form>
   )
 }
@@ -144,23 +198,26 @@ export function DialogForm<T>({ send, done, outcome, labels = {}, ...layout }: D
   if (shownOutcome) {
     return (
       <form
+        data-saved
         onSubmit={(event) => {
           event.preventDefault()
           event.stopPropagation()
           close()
         }}
       >
-        <Heading slot="title">{layout.title}</Heading>
-        <div id={outcomeId} className={css.outcome}>
-          {shownOutcome}
+        <div className={css.fields}>
+          <Heading slot="title">{layout.title}</Heading>
+          <div id={outcomeId} className={css.outcome}>
+            {shownOutcome}
+          </div>
         </div>
         {/* The button that had the focus is gone. */}
-        <div className={css.acts}>
+        <footer>
           {/* oxlint-disable-next-line jsx-a11y/no-autofocus */}
           <Button type="submit" look="main" aria-describedby={outcomeId} autoFocus>
             Close
           </Button>
-        </div>
+        </footer>
       </form>
     )
   }

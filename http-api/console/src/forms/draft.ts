@@ -21,7 +21,7 @@ function replace(node: unknown, [key, ...rest]: string[], value: unknown): unkno
   return Object.keys(copy).length > 0 ? copy : undefined
 }
 
-const ADDED_BY_GATEWAY = ['name', 'version', 'digest', 'createdAt', 'warnings']
+const ADDED_BY_GATEWAY = ['name', 'version', 'digest', 'createdAt', 'warnings', 'etag']
 
 /** Returns a stored resource without the fields that the gateway adds. */
 export const definitionOf = (resource: object): Draft =>

@@ -1,4 +1,5 @@
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import type { Schemas } from '../api/gateway'
+import { saveResource, type Seen } from '../api/save'
 import { BoundCheck, BoundChecks, BoundDuration, BoundJson, BoundLines, BoundList, BoundMultiPicker, BoundNumber, BoundSelect, BoundText } from '../forms/boundInputs'
 import { valueAt, withValue, type Draft } from '../forms/draft'
 import { FieldRow } from '../forms/inputs'
@@ -15,14 +16,13 @@ const WITH_DEFAULT_URL: Detector[] = ['openai-moderation', 'bedrock-guardrail']
 const WITH_REQUIRED_KEY: Detector[] = [...WITH_DEFAULT_URL, 'azure-prompt-shields']
 const ON_ERROR = { block: ACTIONS.block, ask: ACTIONS.ask, flag: ACTIONS.flag, allow: ACTIONS.allow }
 
-const load = async (name: string) => guardrailDraft(await unwrap(gateway.GET('/v1/guardrails/{name}', { params: { path: { name } } })))
-const save = (name: string, draft: Draft) =>
-  unwrap(gateway.PUT('/v1/guardrails/{name}', { params: { path: { name } }, body: draft as Schemas['GuardrailDefinition'] }))
+const save = (name: string, draft: Draft, seen: Seen | undefined) =>
+  saveResource('/v1/guardrails/{name}', { params: { path: { name } }, body: draft as Schemas['GuardrailDefinition'] }, seen)
 
 /** Creates or edits a guardrail. */
 export function GuardrailForm({ guardrail, done }: { guardrail?: Schemas['Guardrail']; done: (saved: unknown) => void }) {
   const initial = guardrail ? guardrailDraft(guardrail) : { checks: [NEW_CHECK], onError: 'block' }
-  return <ResourceDialog noun="guardrail" name={guardrail?.name} initial={initial} load={load} save={save} done={done}><GuardrailFields /></ResourceDialog>
+  return <ResourceDialog noun="guardrail" resource={guardrail} initial={initial} save={save} done={done}><GuardrailFields /></ResourceDialog>
 }
 
 function GuardrailFields() {

@@ -1,6 +1,7 @@
 import { useState } from 'react'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
+import { deleteResource } from '../api/save'
 import { usePages } from '../operate/usePages'
 import { DeleteDialog } from '../ui/DeleteDialog'
 import { SaveWarnings } from '../ui/Notice'
@@ -18,7 +19,7 @@ export default function GuardrailsPage() {
   const mayWrite = usePermissions()('admin:guardrail:write')
   const actions: Column<Guardrail> = { name: 'Actions', acts: true, show: (guardrail) => <>
     <GuardrailForm guardrail={guardrail} done={setSaved} />
-    <DeleteDialog kind="guardrail" name={guardrail.name} remove={() => unwrap(gateway.DELETE('/v1/guardrails/{name}', { params: { path: { name: guardrail.name } } }))}>
+    <DeleteDialog kind="guardrail" name={guardrail.name} resource={guardrail} remove={(seen) => deleteResource('/v1/guardrails/{name}', { params: { path: { name: guardrail.name } } }, seen)}>
       <p>Its checks are no longer applied.</p>
     </DeleteDialog>
   </> }

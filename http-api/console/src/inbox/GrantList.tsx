@@ -1,8 +1,9 @@
 import { useSuspenseQuery } from '@tanstack/react-query'
 import { formatExactJson } from '../api/exactJson'
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import type { Schemas } from '../api/gateway'
 import { wholeList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
+import { deleteResource, type Seen } from '../api/save'
 import { useViewer } from '../api/viewer'
 import { ActionDialog } from '../forms/ActionDialog'
 import { name } from '../pages/decision'
@@ -90,9 +91,16 @@ function describeLimit(schema: object): string {
 }
 
 function Revoke({ grant, path }: { grant: Grant; path: '/v1/grants/{name}' | '/v1/me/grants/{name}' }) {
-  const revoke = () => unwrap(gateway.DELETE(path, { params: { path: { name: grant.name! } } }))
+  const revoke = (seen: Seen) => deleteResource(path, { params: { path: { name: grant.name! } } }, seen)
   return (
-    <ActionDialog button="Revoke …" title={`Revoke the grant ${grant.name}?`} act="Revoke" stop send={revoke}>
+    <ActionDialog
+      button="Revoke …"
+      title={`Revoke the grant ${grant.name}?`}
+      act="Revoke"
+      stop
+      resource={grant}
+      send={(_, seen) => revoke(seen)}
+    >
       <p>The calls of {toolOf(grant)} that it covers will need approval again.</p>
     </ActionDialog>
   )

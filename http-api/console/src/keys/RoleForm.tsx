@@ -1,6 +1,7 @@
 import { useState } from 'react'
-import { gateway, unwrap, type Schemas } from '../api/gateway'
-import { requireNew, useList } from '../api/lists'
+import type { Schemas } from '../api/gateway'
+import { useList } from '../api/lists'
+import { saveResource, useSeen } from '../api/save'
 import { DialogForm } from '../forms/dialogs'
 import { TextInput } from '../forms/inputs'
 import { formatPermission } from '../operate/keyAccess'
@@ -9,7 +10,8 @@ import { MultiPicker } from '../ui/Picker'
 import { parsePermission, usePermissionChoices } from './permissionChoices'
 
 /** Creates or edits a role. */
-export function RoleForm({ role, done }: { role?: Schemas['Role']; done: (saved: unknown) => void }) {
+export function RoleForm({ role: shown, done }: { role?: Schemas['Role']; done: (saved: unknown) => void }) {
+  const role = useSeen(shown)
   const [form, setForm] = useState({
     name: role?.name ?? '', description: role?.description ?? '', members: role?.members ?? [],
     permissions: (role?.grants ?? role?.permissions ?? []).map(formatPermission),
@@ -19,9 +21,8 @@ export function RoleForm({ role, done }: { role?: Schemas['Role']; done: (saved:
 
   async function save() {
     const name = parseName('Name', form.name)
-    if (!role) await requireNew('/v1/roles', 'role', name)
     const body = { description: form.description, permissions: form.permissions.map(parsePermission), members: form.members }
-    return unwrap(gateway.PUT('/v1/roles/{name}', { params: { path: { name } }, body }))
+    return saveResource('/v1/roles/{name}', { params: { path: { name } }, body }, role)
   }
 
   return (

@@ -2,8 +2,9 @@ import { useQuery, useSuspenseQuery } from '@tanstack/react-query'
 import { useNavigate, useParams } from '@tanstack/react-router'
 import { useState } from 'react'
 import { Input, Label, TextField } from 'react-aria-components'
-import { gateway, read, unwrap, type Schemas } from '../api/gateway'
+import { read, type Schemas } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
+import { deleteResource } from '../api/save'
 import { ActionDialog } from '../forms/ActionDialog'
 import { Button } from '../ui/Button'
 import { DeleteDialog } from '../ui/DeleteDialog'
@@ -32,14 +33,14 @@ export default function KnowledgePage() {
     <Page title={name} lead={`${describeSources(knowledge.sources)}. To let an agent search it, choose it in the agent’s form.`} actions={mayWrite && <>
       <ShareButton kind="knowledge" name={name} ownership={knowledge.ownership} />
       <DeleteDialog kind="knowledge" name={name} done={() => navigate({ to: '/knowledge' })}
-        remove={() => unwrap(gateway.DELETE('/v1/knowledge/{name}', { params: { path: { name } } }))}>
+        resource={knowledge} remove={(seen) => deleteResource('/v1/knowledge/{name}', { params: { path: { name } } }, seen)}>
         <p>The knowledge base and its {countOf(knowledge.documents.length, 'document')} are deleted permanently.</p>
       </DeleteDialog>
       <KnowledgeForm knowledge={knowledge} />
     </>}>
       <RefreshError error={error} />
       <Card title={knowledge.documents.length > 0 ? countOf(knowledge.documents.length, 'document') : 'Documents'}>
-        {mayWrite && <Uploads key={name} knowledge={name} />}
+        {mayWrite && <Uploads key={name} knowledge={name} documents={knowledge.documents} />}
         <Documents knowledge={knowledge} mayWrite={mayWrite} />
       </Card>
       <Skipped knowledge={knowledge} />
@@ -52,10 +53,10 @@ function Documents({ knowledge: { name, documents }, mayWrite }: { knowledge: Sc
   const failedFirst = documents.toSorted((a, b) => Number(!a.trouble) - Number(!b.trouble))
   const { search, rows, more } = useLongList(failedFirst, 'Find a document', (document) => document.name, SHOWN_ROWS)
   // The name of an uploaded document has no slash. The others come from a URL or a folder and would be read again.
-  const actions: Column<Schemas['KnowledgeDocument']> = { name: 'Actions', acts: true, show: ({ name: document }) => !document.includes('/') && (
+  const actions: Column<Schemas['KnowledgeDocument']> = { name: 'Actions', acts: true, show: (stored) => !stored.name.includes('/') && (
     <ActionDialog button="Remove …" title="Remove this document?" act="Remove" stop
-      send={() => unwrap(gateway.DELETE('/v1/knowledge/{name}/documents/{document}', { params: { path: { name, document } } }))}>
-      <p className={css.passage}>Agents no longer find the passages of {document}.</p>
+      resource={stored} send={(_, seen) => deleteResource('/v1/knowledge/{name}/documents/{document}', { params: { path: { name, document: stored.name } } }, seen)}>
+      <p className={css.passage}>Agents no longer find the passages of {stored.name}.</p>
     </ActionDialog>
   ) }
   return (

@@ -2,6 +2,7 @@ import { useQueryClient } from '@tanstack/react-query'
 import { useEffect, useRef, useState } from 'react'
 import { DropZone, FileTrigger, isFileDropItem, type DropItem } from 'react-aria-components'
 import { randomId } from '../api/gateway'
+import { asSeen } from '../api/save'
 import { Button } from '../ui/Button'
 import { StatusBadge } from '../ui/StatusBadge'
 import { countOf } from '../ui/quantities'
@@ -22,7 +23,7 @@ const LISTED_IN_FULL = 10
 const hasProblem = ({ state }: Upload) => state.phase === 'failed' || (state.phase === 'indexed' && (state.passages === 0 || state.skipped > 0))
 
 /** Uploads files one at a time. A file that fails does not stop the others. */
-export function Uploads({ knowledge }: { knowledge: string }) {
+export function Uploads({ knowledge, documents }: { knowledge: string; documents: { name: string }[] }) {
   const cache = useQueryClient()
   const [uploads, setUploads] = useState<Upload[]>([])
   const queue = useRef(Promise.resolve())
@@ -35,10 +36,11 @@ export function Uploads({ knowledge }: { knowledge: string }) {
 
   function enqueue(file: File) {
     const update = track(file.name, { phase: 'waiting' })
+    const replaced = asSeen(documents.find(({ name }) => name === file.name))
     queue.current = queue.current.then(async () => {
       try {
         update({ phase: 'sending', share: 0 })
-        update({ phase: 'indexed', ...await uploadDocument(knowledge, file, (share) => update({ phase: 'sending', share })) })
+        update({ phase: 'indexed', ...await uploadDocument(knowledge, file, replaced, (share) => update({ phase: 'sending', share })) })
       } catch (error) {
         update({ phase: 'failed', reason: (error as Error).message })
       }

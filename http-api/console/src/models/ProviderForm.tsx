@@ -2,6 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { read, type Schemas } from '../api/gateway'
 import { useList } from '../api/lists'
+import { useSeen } from '../api/save'
 import { DialogForm } from '../forms/dialogs'
 import { FieldRow, MoreFields, TextInput } from '../forms/inputs'
 import { AccessFields, type Access } from '../tools/AccessFields'
@@ -27,7 +28,8 @@ const APIS = [
 ]
 
 /** Adds or edits a provider, with its API key and prices. */
-export function ProviderForm({ provider, done }: { provider?: Provider; done: (saved: Provider) => void }) {
+export function ProviderForm({ provider: shown, done }: { provider?: Provider; done: (saved: Provider) => void }) {
+  const provider = useSeen(shown)
   const [form, setForm] = useState({
     kind: provider?.kind ?? 'openai', name: provider?.name ?? '', baseUrl: provider?.baseUrl ?? '', apiKey: '',
     secret: provider?.apiKeySecret ?? '', apis: (provider?.apis ?? []) as string[], prices: toPriceRows(provider?.prices), cloud: toCloudForm(provider),

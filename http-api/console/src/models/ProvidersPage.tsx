@@ -1,8 +1,9 @@
 import { useSuspenseQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import type { Schemas } from '../api/gateway'
 import { wholeList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
+import { deleteResource, type Seen } from '../api/save'
 import { DialogButton } from '../forms/dialogs'
 import { activityColumn } from '../problems/Activity'
 import { Button } from '../ui/Button'
@@ -29,7 +30,7 @@ export default function ProvidersPage() {
     setSaved(provider)
     test.mutate({ name: provider.name! })
   }
-  const remove = (name: string) => (confirm: boolean) => unwrap(gateway.DELETE('/v1/providers/{name}', { params: { path: { name }, query: { confirm } } }))
+  const remove = (name: string) => (seen: Seen, confirm: boolean) => deleteResource('/v1/providers/{name}', { params: { path: { name }, query: { confirm } } }, seen)
   return (
     <Page title="Providers" lead="A provider serves models. Changes apply at once, without a restart."
       actions={may('admin:provider:write') && <DialogButton button="Connect a provider …" look="main"><ProviderForm done={done} /></DialogButton>}>
@@ -46,7 +47,7 @@ export default function ProvidersPage() {
             {may('admin:provider:test') && <Button look="quiet" onPress={() => test.mutate({ name: provider.name! })}>Test</Button>}
             {may('admin:provider:write') && provider.source !== 'file' && <>
               <DialogButton button="Edit …"><ProviderForm provider={provider} done={done} /></DialogButton>
-              <DeleteDialog kind="provider" name={provider.name!} remove={remove(provider.name!)} done={test.reset}>
+              <DeleteDialog kind="provider" name={provider.name!} resource={provider} remove={remove(provider.name!)} done={test.reset}>
                 <p>Calls of its models will fail. Its secret is kept.</p>
               </DeleteDialog>
             </>}

@@ -1,7 +1,9 @@
 import { useSuspenseQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { gateway, unwrap, type Schemas } from '../api/gateway'
-import { requireNew, wholeList } from '../api/lists'
+import type { Schemas } from '../api/gateway'
+import { wholeList } from '../api/lists'
+import { deleteResource, saveResource, useSeen, type Seen } from '../api/save'
+import { ActionDialog } from '../forms/ActionDialog'
 import { DialogButton, DialogForm } from '../forms/dialogs'
 import { TextInput } from '../forms/inputs'
 import { parseName, splitList } from '../ui/formValues'
@@ -20,8 +22,8 @@ export function ReservationList({ team, mayWrite }: { team?: string; mayWrite: b
   const all = useSuspenseQuery(wholeList('/v1/reservations')).data.filter(({ name }) => name.startsWith(prefix))
   const [saved, setSaved] = useState<Reservation>()
   const { search, rows, more } = useLongList(all, 'Search reservations', ({ name }) => name, ROWS_PER_PAGE)
-  const remove = (name: string) => () =>
-    unwrap(gateway.DELETE('/v1/reservations/{name}', { params: { path: { name } } }))
+  const remove = (name: string, seen: Seen) =>
+    deleteResource('/v1/reservations/{name}', { params: { path: { name } } }, seen)
   return (
     <>
       <SaveWarnings saved={saved} />
@@ -55,17 +57,17 @@ export function ReservationList({ team, mayWrite }: { team?: string; mayWrite: b
                     <DialogButton button="Edit …">
                       <ReservationForm existing={reservation} done={setSaved} />
                     </DialogButton>
-                    <DialogButton button="Delete …">
-                      <DialogForm
-                        title={`Delete the reservation of ${reservation.name}?`}
-                        act="Delete"
-                        stop
-                        send={remove(reservation.name)}
-                        done={() => setSaved(undefined)}
-                      >
-                        <p>Other tools and workflows can then use the credential again.</p>
-                      </DialogForm>
-                    </DialogButton>
+                    <ActionDialog
+                      button="Delete …"
+                      title={`Delete the reservation of ${reservation.name}?`}
+                      act="Delete"
+                      stop
+                      resource={reservation}
+                      send={(_, seen) => remove(seen.name, seen)}
+                      done={() => setSaved(undefined)}
+                    >
+                      <p>Other tools and workflows can then use the credential again.</p>
+                    </ActionDialog>
                   </>
                 ),
             },
@@ -77,7 +79,7 @@ export function ReservationList({ team, mayWrite }: { team?: string; mayWrite: b
 }
 
 function ReservationForm({
-  existing,
+  existing: shown,
   prefix = '',
   done,
 }: {
@@ -85,14 +87,16 @@ function ReservationForm({
   prefix?: string
   done: (saved: Reservation) => void
 }) {
+  const existing = useSeen(shown)
   const [typedName, setName] = useState(prefix)
   const [tools, setTools] = useState(existing?.tools.join(', ') ?? '')
 
   async function save() {
     const name = existing?.name ?? parseName('Credential', typedName)
-    if (!existing) await requireNew('/v1/reservations', 'reservation', name)
-    return unwrap(
-      gateway.PUT('/v1/reservations/{name}', { params: { path: { name } }, body: { tools: splitList(tools) } }),
+    return saveResource(
+      '/v1/reservations/{name}',
+      { params: { path: { name } }, body: { tools: splitList(tools) } },
+      existing,
     )
   }
 

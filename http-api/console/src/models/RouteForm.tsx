@@ -1,6 +1,6 @@
 import { useState } from 'react'
-import { gateway, unwrap, type Schemas } from '../api/gateway'
-import { requireNew } from '../api/lists'
+import type { Schemas } from '../api/gateway'
+import { saveResource, useSeen } from '../api/save'
 import { DialogForm } from '../forms/dialogs'
 import { CheckInput, FieldRow, MoreFields, TextInput } from '../forms/inputs'
 import { Button } from '../ui/Button'
@@ -27,7 +27,8 @@ function parseSeconds(label: string, text: string): string | undefined {
 }
 
 /** Creates or edits a route. Fields that the form does not show are kept. */
-export function RouteForm({ route, done }: { route?: Route; done: (saved: unknown) => void }) {
+export function RouteForm({ route: shown, done }: { route?: Route; done: (saved: unknown) => void }) {
+  const route = useSeen(shown)
   const [rows, setRows] = useState(() => toRows(route?.models ?? [{ model: '' }]))
   const [form, setForm] = useState({
     name: route?.name ?? '', description: route?.description ?? '', retries: amountText(route?.retries),
@@ -54,8 +55,7 @@ export function RouteForm({ route, done }: { route?: Route; done: (saved: unknow
       cacheMarkers: form.cacheMarkers && route?.cacheMarkers === undefined ? undefined : form.cacheMarkers,
       content: form.metadata ? 'metadata' : route?.content && 'keep',
     }
-    if (!route) await requireNew('/v1/model-routes', 'route', name)
-    return unwrap(gateway.PUT('/v1/model-routes/{name}', { params: { path: { name } }, body }))
+    return saveResource('/v1/model-routes/{name}', { params: { path: { name } }, body }, route)
   }
 
   return (

@@ -1,8 +1,9 @@
 import { useSuspenseQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import type { Schemas } from '../api/gateway'
 import { wholeList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
+import { deleteResource } from '../api/save'
 import { DialogButton } from '../forms/dialogs'
 import { DeleteDialog } from '../ui/DeleteDialog'
 import { SaveWarnings } from '../ui/Notice'
@@ -31,7 +32,7 @@ export default function RoutesPage() {
           { name: 'Options', show: describeOptions },
           { name: 'Actions', acts: true, show: (route) => mayWrite && <>
             <DialogButton button="Edit …"><RouteForm route={route} done={setSaved} /></DialogButton>
-            <DeleteDialog kind="model-route" name={route.name!} remove={() => unwrap(gateway.DELETE('/v1/model-routes/{name}', { params: { path: { name: route.name! } } }))}>
+            <DeleteDialog kind="model-route" name={route.name!} resource={route} remove={(seen) => deleteResource('/v1/model-routes/{name}', { params: { path: { name: route.name! } } }, seen)}>
               <p>Clients can then no longer use it as their model.</p>
             </DeleteDialog>
           </> },

@@ -1,9 +1,10 @@
 import { useQuery, useSuspenseQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { Label, Text, TextArea, TextField } from 'react-aria-components'
-import { gateway, unwrap, type Schemas } from '../api/gateway'
-import { requireNew, wholeList } from '../api/lists'
+import type { Schemas } from '../api/gateway'
+import { wholeList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
+import { deleteResource, saveResource, useSeen, type Seen } from '../api/save'
 import { DialogButton, DialogForm } from '../forms/dialogs'
 import { CheckInput, TextInput } from '../forms/inputs'
 import { DeleteDialog, describeUsers, references } from '../ui/DeleteDialog'
@@ -38,7 +39,7 @@ export function SecretList({ team, mayWrite }: { team?: string; mayWrite: boolea
   const secrets = useSuspenseQuery(wholeList('/v1/secrets')).data.filter(({ name }) => name.startsWith(prefix))
   const [saved, setSaved] = useState<Secret>()
   const { search, rows, more } = useLongList(secrets, 'Search secrets', ({ name }) => name, ROWS_PER_PAGE)
-  const remove = (name: string) => (confirm: boolean) => unwrap(gateway.DELETE('/v1/secrets/{name}', { params: { path: { name }, query: { confirm } } }))
+  const remove = (name: string) => (seen: Seen, confirm: boolean) => deleteResource('/v1/secrets/{name}', { params: { path: { name }, query: { confirm } } }, seen)
   return (
     <>
       {saved && <Notice tone="success">The value of <b>{saved.name}</b> is saved.</Notice>}
@@ -52,9 +53,9 @@ export function SecretList({ team, mayWrite }: { team?: string; mayWrite: boolea
             { name: 'Last set', show: ({ createdAt }) => (createdAt ? moment(createdAt) : <span className="quiet">In the gateway's settings</span>) },
             { name: 'Sent only to', wraps: true, show: ({ origins = [] }) => origins.join(', ') || <span className="quiet">Any address</span> },
             ...(team ? [] : [{ name: 'Used by', show: ({ name }: Secret) => <UsedBy name={name} /> }]),
-            { name: 'Actions', acts: true, show: ({ name, source, origins }) => mayWrite && source === 'api' && <>
-              <DialogButton button="Replace …"><SecretForm existing={name} bound={origins} done={setSaved} /></DialogButton>
-              <DeleteDialog kind="secret" name={name} remove={remove(name)} done={() => setSaved(undefined)}><p>The value cannot be restored.</p></DeleteDialog>
+            { name: 'Actions', acts: true, show: (secret) => mayWrite && secret.source === 'api' && <>
+              <DialogButton button="Replace …"><SecretForm existing={secret} done={setSaved} /></DialogButton>
+              <DeleteDialog kind="secret" name={secret.name} resource={secret} remove={remove(secret.name)} done={() => setSaved(undefined)}><p>The value cannot be restored.</p></DeleteDialog>
             </> },
           ]} />
       </Card>
@@ -68,20 +69,20 @@ function UsedBy({ name }: { name: string }) {
   return users.length > 0 ? joinWords(users) : <span className="quiet">{error?.message ?? (data ? 'Nothing' : 'Loading …')}</span>
 }
 
-function SecretForm({ existing, prefix = '', bound = [], done }: { existing?: string; prefix?: string; bound?: string[]; done: (saved: Secret) => void }) {
+function SecretForm({ existing: shown, prefix = '', done }: { existing?: Secret; prefix?: string; done: (saved: Secret) => void }) {
+  const existing = useSeen(shown)
   const [typedName, setName] = useState(prefix)
   const [value, setValue] = useState('')
-  const [origins, setOrigins] = useState(bound.join(', '))
+  const [origins, setOrigins] = useState(existing?.origins?.join(', ') ?? '')
   const [multiline, setMultiline] = useState(false)
 
   async function save() {
-    const name = existing ?? parseName('Name', typedName)
-    if (!existing) await requireNew('/v1/secrets', 'secret', name)
-    return unwrap(gateway.PUT('/v1/secrets/{name}', { params: { path: { name } }, body: { value, origins: splitList(origins) } }))
+    const name = existing?.name ?? parseName('Name', typedName)
+    return saveResource('/v1/secrets/{name}', { params: { path: { name } }, body: { value, origins: splitList(origins) } }, existing)
   }
 
   return (
-    <DialogForm title={existing ? `Replace ${existing}` : 'New secret'} send={save} done={done}>
+    <DialogForm title={existing ? `Replace ${existing.name}` : 'New secret'} send={save} done={done}>
       {existing ? <p>The previous value is destroyed.</p> : <TextInput label="Name" value={typedName} onChange={setName} hint={`Letters, digits, hyphens and underscores${prefix && `, beginning with ${prefix}`}`} />}
       {multiline ? (
         <TextField value={value} onChange={setValue} autoComplete="off">

@@ -1,5 +1,6 @@
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { fetchAll, requireNew } from '../api/lists'
+import { asSeen, deleteResource, saveResource, type Seen } from '../api/save'
 import { freeName } from '../ui/formValues'
 
 type Provider = Schemas['Provider']
@@ -7,18 +8,19 @@ type Provider = Schemas['Provider']
 const MAX_SECRET_PREFIX = 50
 
 /** Saves a provider. A pasted API key is stored as a secret first, and a new secret is removed again if the provider is refused. */
-export async function saveProvider(name: string, body: Provider, apiKey: string, stored?: Provider): Promise<Provider> {
+export async function saveProvider(name: string, body: Provider, apiKey: string, stored?: Seen<Provider>): Promise<Provider> {
+  // The gateway would store a provider that one in its settings hides.
   if (!stored) await requireNew('/v1/providers', 'provider', name)
-  const put = (provider: Provider) => unwrap(gateway.PUT('/v1/providers/{name}', { params: { path: { name } }, body: provider }))
+  const put = (provider: Provider) => saveResource('/v1/providers/{name}', { params: { path: { name } }, body: provider }, stored)
   if (apiKey === '') return put(body)
   // A key for another address gets its own secret, so that neither address ever receives the other's key.
-  const reused = stored && stored.kind === body.kind && stored.baseUrl === body.baseUrl ? await findOwnSecret(name, stored) : undefined
-  const params = { path: { name: reused ?? await freeSecretName(name) } }
-  await unwrap(gateway.PUT('/v1/secrets/{name}', { params, body: { value: apiKey } }))
+  const replaced = stored && stored.kind === body.kind && stored.baseUrl === body.baseUrl ? await findOwnSecret(name, stored) : undefined
+  const params = { path: { name: replaced?.name ?? await freeSecretName(name) } }
+  const secret = await saveResource('/v1/secrets/{name}', { params, body: { value: apiKey } }, replaced)
   try {
     return await put({ ...body, apiKeySecret: params.path.name })
   } catch (error) {
-    if (!reused) await gateway.DELETE('/v1/secrets/{name}', { params }).catch(() => undefined)
+    if (!replaced) await deleteResource('/v1/secrets/{name}', { params }, asSeen(secret)).catch(() => undefined)
     throw error
   }
 }
@@ -26,12 +28,12 @@ export async function saveProvider(name: string, body: Provider, apiKey: string,
 const findUsers = (secret: string) => unwrap(gateway.GET('/v1/references', { params: { query: { kind: 'secret', name: secret } } }))
 
 /** Returns the provider's secret if nothing else uses it, so that it can be replaced. */
-async function findOwnSecret(name: string, { apiKeySecret }: Provider): Promise<string | undefined> {
+async function findOwnSecret(name: string, { apiKeySecret }: Provider): Promise<Seen<Schemas['Secret']> | undefined> {
   if (!apiKeySecret || apiKeySecret.includes('.')) return undefined
   const { items, hidden } = await findUsers(apiKeySecret)
   const secrets = await fetchAll<Schemas['Secret']>('/v1/secrets')
   const isInSettings = secrets.some((secret) => secret.name === apiKeySecret && (secret.source === 'file' || secret.shadowed))
-  return !hidden && !isInSettings && items.every((user) => user.kind === 'provider' && user.name === name) ? apiKeySecret : undefined
+  return !hidden && !isInSettings && items.every((user) => user.kind === 'provider' && user.name === name) ? asSeen(secrets.find((secret) => secret.name === apiKeySecret)) : undefined
 }
 
 async function freeSecretName(provider: string): Promise<string> {

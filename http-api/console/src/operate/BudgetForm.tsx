@@ -1,6 +1,7 @@
 import { useState } from 'react'
-import { gateway, unwrap, type Schemas } from '../api/gateway'
-import { requireNew, useList } from '../api/lists'
+import type { Schemas } from '../api/gateway'
+import { useList } from '../api/lists'
+import { saveResource, useSeen } from '../api/save'
 import { DialogForm } from '../forms/dialogs'
 import { CheckInput, FieldRow, MoreFields, SelectInput, TextInput } from '../forms/inputs'
 import { teamOf } from '../keys/keyBudgets'
@@ -19,7 +20,8 @@ const EACH = ['team', 'person', 'key', 'endUser', 'tag', 'model', 'agent', 'tool
 const UNPRICED = { report: 'Allow and report', estimate: 'Allow only at an estimated price', refuse: 'Refuse' }
 
 /** Creates or edits a budget. */
-export function BudgetForm({ budget, done }: { budget?: Schemas['Budget']; done: (saved: unknown) => void }) {
+export function BudgetForm({ budget: shown, done }: { budget?: Schemas['Budget']; done: (saved: unknown) => void }) {
+  const budget = useSeen(shown)
   const [initial] = useState(() => toDraft(budget))
   const [form, setForm] = useState(initial)
   const set = <K extends keyof BudgetDraft>(key: K) => (value: BudgetDraft[K]) => setForm({ ...form, [key]: value })
@@ -33,8 +35,7 @@ export function BudgetForm({ budget, done }: { budget?: Schemas['Budget']; done:
   async function save() {
     const name = parseName('Name', form.name)
     const body = toBudget(form, budget)
-    if (!budget) await requireNew('/v1/budgets', 'budget', name)
-    return unwrap(gateway.PUT('/v1/budgets/{name}', { params: { path: { name } }, body }))
+    return saveResource('/v1/budgets/{name}', { params: { path: { name } }, body }, budget)
   }
 
   return (

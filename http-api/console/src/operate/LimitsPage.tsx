@@ -4,6 +4,7 @@ import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
 import { wholeList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
+import { deleteResource } from '../api/save'
 import { ActionDialog } from '../forms/ActionDialog'
 import { DialogButton } from '../forms/dialogs'
 import { name } from '../pages/decision'
@@ -80,7 +81,7 @@ function Budgets() {
           { name: 'Actions', acts: true, show: (budget) => budget.source === 'team' ? <Link to="/teams/$name" params={{ name: budget.name!.split(':')[1]! }}>Open the team</Link> : mayWrite && <>
             <DialogButton button="Edit …"><BudgetForm budget={budget} done={setSaved} /></DialogButton>
             <ActionDialog button="Delete …" title={`Delete ${budget.name}?`} act="Delete" stop
-              send={() => unwrap(gateway.DELETE('/v1/budgets/{name}', { params: { path: { name: budget.name! } } }))}>
+              resource={budget} send={(_, seen) => deleteResource('/v1/budgets/{name}', { params: { path: { name: budget.name! } } }, seen)}>
               <p>Its calls are then no longer limited, and the usage that it has counted is discarded.</p>
             </ActionDialog>
           </> },

@@ -1,23 +1,14 @@
+import { NEW } from '../api/save'
 import { ActionDialog, type FormValues } from '../forms/ActionDialog'
 import { ownedName } from '../teams/team'
-import { ruleOf, savePolicy, useRuleFields, type Policy } from './rules'
+import { ruleOf, savePolicy, useRuleFields } from './rules'
 
 /** Creates a policy with its first rule. It belongs to `team`, if that is given. */
-export function NewPolicy({
-  existing,
-  team,
-  done,
-}: {
-  existing: Policy[]
-  team?: string
-  done: (saved: unknown) => void
-}) {
+export function NewPolicy({ team, done }: { team?: string; done: (saved: unknown) => void }) {
   const ruleFields = useRuleFields(team)
   const create = async (filled: FormValues) => {
     const name = ownedName(team, filled.name!)
-    if (existing.some((policy) => policy.name === name))
-      throw new Error('A policy with this name already exists. Choose another name.')
-    return savePolicy({ name, team, description: filled.description, mode: 'shadow', rules: [ruleOf(filled)] })
+    return savePolicy({ name, team, description: filled.description, mode: 'shadow', rules: [ruleOf(filled)] }, NEW)
   }
   return (
     <ActionDialog

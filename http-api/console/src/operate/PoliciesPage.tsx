@@ -22,7 +22,7 @@ export default function PoliciesPage() {
   const [saved, setSaved] = useState<unknown>()
   return (
     <Page title="Policies" lead="Policies allow a call, deny it or require approval. When several rules match, the strictest one applies."
-      actions={<><DialogButton button="Add the starter policy …" look="plain"><StarterPolicyForm done={setSaved} /></DialogButton><NewPolicy existing={rows} done={setSaved} /></>}>
+      actions={<><DialogButton button="Add the starter policy …" look="plain"><StarterPolicyForm done={setSaved} /></DialogButton><NewPolicy done={setSaved} /></>}>
       <SaveWarnings saved={saved} />
       <Simulate />
       {ready && rows.length === 0 && <Card title="No policies yet"><p>Tool settings and roles decide every call. Select “New policy” to add rules.</p></Card>}

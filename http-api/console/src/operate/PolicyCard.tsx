@@ -3,6 +3,7 @@ import { Link } from '@tanstack/react-router'
 import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
+import { deleteResource } from '../api/save'
 import { ActionDialog } from '../forms/ActionDialog'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Notice, SaveWarnings } from '../ui/Notice'
@@ -24,9 +25,9 @@ export function PolicyCard({ policy }: { policy: Policy }) {
   const shadow = policy.mode === 'shadow'
   return (
     <Card title={name} lead={<>{shadow && 'Shadow mode: decisions are recorded but not enforced. '}{policy.description}</>} actions={<>
-      <ActionDialog button="Delete …" title={`Delete ${name}?`} act="Delete" stop send={() => unwrap(gateway.DELETE('/v1/policies/{name}', { params: { path: { name } } }))} />
-      <ActionDialog button="Add rule …" title={`Add a rule to ${name}`} act="Save" fields={ruleFields()} done={setSaved} send={(filled) => savePolicy({ ...policy, rules: [...rules, ruleOf(filled)] })} />
-      <ActionDialog button={shadow ? 'Enforce …' : 'Switch to shadow mode …'} title={shadow ? `Enforce ${name}?` : `Stop enforcing ${name}?`} act={shadow ? 'Enforce' : 'Stop enforcing'} look="plain" done={setSaved} send={() => savePolicy({ ...policy, mode: shadow ? 'enforce' : 'shadow' })} />
+      <ActionDialog button="Delete …" title={`Delete ${name}?`} act="Delete" stop resource={policy} send={(_, seen) => deleteResource('/v1/policies/{name}', { params: { path: { name } } }, seen)} />
+      <ActionDialog button="Add rule …" title={`Add a rule to ${name}`} act="Save" fields={ruleFields()} done={setSaved} resource={policy} send={(filled, seen) => savePolicy({ ...seen, rules: [...seen.rules, ruleOf(filled)] }, seen)} />
+      <ActionDialog button={shadow ? 'Enforce …' : 'Switch to shadow mode …'} title={shadow ? `Enforce ${name}?` : `Stop enforcing ${name}?`} act={shadow ? 'Enforce' : 'Stop enforcing'} look="plain" done={setSaved} resource={policy} send={(_, seen) => savePolicy({ ...seen, mode: shadow ? 'enforce' : 'shadow' }, seen)} />
     </>}>
       <SaveWarnings saved={saved} />
       {Object.entries(policy.facts ?? {}).map(([fact, { tool }]) => <p key={fact} className="quiet"><code>facts.{fact}</code> is read from the tool {tool}.</p>)}
@@ -37,8 +38,8 @@ export function PolicyCard({ policy }: { policy: Policy }) {
         { name: 'When', show: ({ when }) => (when ? <code>{when}</code> : 'Always') },
         { name: 'Reason', show: ({ reason, tell }) => <>{reason}{tell && <p className="quiet">End users may hear: {tell}</p>}</> },
         { name: 'Actions', acts: true, show: (rule) => <>
-          <ActionDialog button="Edit …" title="Edit rule" act="Save" fields={ruleFields(rule)} done={setSaved} send={(filled) => savePolicy({ ...policy, rules: rules.map((each) => (each === rule ? ruleOf(filled, rule) : each)) })} />
-          {rules.length > 1 && <ActionDialog button="Remove …" title="Remove this rule?" act="Remove" stop send={() => savePolicy({ ...policy, rules: rules.filter((each) => each !== rule) })} />}
+          <ActionDialog button="Edit …" title="Edit rule" act="Save" fields={ruleFields(rule)} done={setSaved} resource={policy} send={(filled, seen) => savePolicy({ ...seen, rules: seen.rules.map((each) => (each.id === rule.id ? ruleOf(filled, each) : each)) }, seen)} />
+          {rules.length > 1 && <ActionDialog button="Remove …" title="Remove this rule?" act="Remove" stop resource={policy} send={(_, seen) => savePolicy({ ...seen, rules: seen.rules.filter((each) => each.id !== rule.id) }, seen)} />}
         </> },
       ]} />
       {shadow && mayReplay && <Shadow policy={policy} />}

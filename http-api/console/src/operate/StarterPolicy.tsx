@@ -2,6 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { Schemas } from '../api/gateway'
 import { fetchAll } from '../api/lists'
+import { NEW } from '../api/save'
 import { DialogForm } from '../forms/dialogs'
 import { useApproverChoices } from '../forms/useChoices'
 import { freeName } from '../ui/formValues'
@@ -25,7 +26,7 @@ export function StarterPolicyForm({ done }: { done: (saved: unknown) => void }) 
     if (approvers.length === 0) throw new Error('Choose at least one approver.')
     const name = freeName(STARTER_POLICY, (await fetchAll<Schemas['Policy']>('/v1/policies')).map((policy) => policy.name))
     const rules = template.rules.map((rule) => (rule.effect === 'ask' ? { ...rule, approvers } : rule))
-    return savePolicy({ name, description: template.description, mode: mode === 'shadow' ? 'shadow' : 'enforce', rules })
+    return savePolicy({ name, description: template.description, mode: mode === 'shadow' ? 'shadow' : 'enforce', rules }, NEW)
   }
 
   return (

@@ -1,4 +1,5 @@
-import { randomId, gateway, unwrap, type Schemas } from '../api/gateway'
+import { randomId, type Schemas } from '../api/gateway'
+import { saveResource, type Seen } from '../api/save'
 import { type Field, type FormValues } from '../forms/ActionDialog'
 import { useApproverChoices, useChannelChoices, useNameChoices } from '../forms/useChoices'
 import { splitList } from '../ui/formValues'
@@ -9,7 +10,7 @@ type Rule = Policy['rules'][number]
 
 export const EFFECTS = { allow: { state: 'done', word: 'Allowed' }, ask: { state: 'asks', word: 'Requires approval' }, deny: { state: 'failed', word: 'Denied' } } as const
 
-export const savePolicy = ({ name, team, description, mode, facts, rules }: Policy) => unwrap(gateway.PUT('/v1/policies/{name}', { params: { path: { name: name! } }, body: { team, description, mode, facts, rules } }))
+export const savePolicy = ({ name, team, description, mode, facts, rules }: Policy, seen: Seen | undefined) => saveResource('/v1/policies/{name}', { params: { path: { name: name! } }, body: { team, description, mode, facts, rules } }, seen)
 
 /** Returns a function that lists the form fields of a rule, with the tools and approvers to choose from. A team's rule cannot allow. */
 export function useRuleFields(team?: string): (rule?: Rule) => Field[] {

@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import { randomId, gateway, unwrap } from '../api/gateway'
+import { NEW, saveResource } from '../api/save'
 import { ActionDialog } from '../forms/ActionDialog'
 import { CheckInput, TextInput } from '../forms/inputs'
 import { ExactText, InvisibleCharacterWarning } from '../ui/ExactText'
@@ -31,11 +32,11 @@ export function StandingGrant({ approval }: { approval: Approval }) {
   const [days, setDays] = useState('7')
   const [reason, setReason] = useState('')
   const [saved, setSaved] = useState<unknown>()
-  const grant = () => unwrap(gateway.PUT('/v1/grants/{name}', { params: { path: { name: `${approval.tool!.replace(/[^\w.-]/g, '-').slice(0, 100)}-${randomId().slice(0, 6)}` } }, body: {
+  const grant = () => saveResource('/v1/grants/{name}', { params: { path: { name: `${approval.tool!.replace(/[^\w.-]/g, '-').slice(0, 100)}-${randomId().slice(0, 6)}` } }, body: {
     ...(approval.local ? { localTool: approval.tool!, principal } : { tool: approval.tool! }), until: new Date(Date.now() + Number(days) * 86_400_000).toISOString(), ...(reason.trim() && { reason: reason.trim() }),
     agent: agentOf(approval),
     arguments: Object.fromEntries(Object.entries(given).map(([key, value]) => [key, free.includes(key) ? {} : { const: value }])) as never,
-  } }))
+  } }, NEW)
   return <>
     <ActionDialog button="Approve in advance …" title={`Approve ${approval.tool} in advance?`} act="Create grant" send={grant} done={setSaved} ready={Number(days) > 0 && Number(days) <= 365}>
       <p className="quiet">

@@ -1,6 +1,7 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
-import { randomId, gateway, unwrap, read, type Schemas } from '../api/gateway'
+import { randomId, read, type Schemas } from '../api/gateway'
+import { asSeen, deleteResource, NEW, saveResource } from '../api/save'
 import { ActionDialog } from '../forms/ActionDialog'
 import { Button } from '../ui/Button'
 import { day, Day, on } from '../ui/Day'
@@ -23,7 +24,7 @@ export function RunFilters({ search, narrow, replace, children }: { children: Re
   const all = useQuery(workflows).data ?? []
   const saved = useQuery(read('/v1/searches')).data?.items ?? []
   const now = saved.find(({ query }) => JSON.stringify(normalizeSearch(query)) === JSON.stringify(search))
-  const forget = useMutation({ mutationFn: (name: string) => unwrap(gateway.DELETE('/v1/searches/{name}', { params: { path: { name } } })), onSettled: () => cache.invalidateQueries({ queryKey: ['/v1/searches'] }) })
+  const forget = useMutation({ mutationFn: (shown: { id: string }) => deleteResource('/v1/searches/{name}', { params: { path: { name: shown.id } } }, asSeen(shown)), onSettled: () => cache.invalidateQueries({ queryKey: ['/v1/searches'] }) })
   const narrowed = Object.keys(search).length > 0
   return (
     <Toolbar>
@@ -40,9 +41,9 @@ export function RunFilters({ search, narrow, replace, children }: { children: Re
           <option value="">None</option>{saved.map(({ id, title }) => <option key={id} value={id}>{title}</option>)}
         </select>
       </div>}
-      {now ? <Button look="quiet" onPress={() => forget.mutate(now.id)}>Delete saved search</Button> : narrowed && (
+      {now ? <Button look="quiet" onPress={() => forget.mutate(now)}>Delete saved search</Button> : narrowed && (
         <ActionDialog button="Save search …" title="Save search" act="Save" fields={[{ name: 'title', needed: true, hint: 'Saved searches are private and available on all your devices' }]}
-          send={({ title }) => unwrap(gateway.PUT('/v1/searches/{name}', { params: { path: { name: randomId() } }, body: { title: title!.trim(), query: { ...search } } }))} />
+          send={({ title }) => saveResource('/v1/searches/{name}', { params: { path: { name: randomId() } }, body: { title: title!.trim(), query: { ...search } } }, NEW)} />
       )}
       {narrowed && <Button look="quiet" onPress={() => replace({})}>Clear filters</Button>}
       {forget.error && <p role="alert">{forget.error.message}</p>}

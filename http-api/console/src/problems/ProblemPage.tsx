@@ -2,8 +2,9 @@ import { useMutation, useQueryClient, useSuspenseQuery } from '@tanstack/react-q
 import { useParams } from '@tanstack/react-router'
 import type { ReactNode } from 'react'
 import { Link } from 'react-aria-components'
-import { gateway, read, unwrap } from '../api/gateway'
+import { read } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
+import { asSeen, patchResource } from '../api/save'
 import { ActionDialog } from '../forms/ActionDialog'
 import { Button } from '../ui/Button'
 import { Notice } from '../ui/Notice'
@@ -46,7 +47,7 @@ function ProblemView({ id }: { id: string }) {
   })
   const change = useMutation({
     mutationFn: (state: 'open' | 'muted' | 'resolved') =>
-      unwrap(gateway.PATCH('/v1/problems/{id}', { params, body: { state } })),
+      patchResource('/v1/problems/{id}', { params, body: { state } }, asSeen(problem)),
     onSuccess: () =>
       cache.invalidateQueries({ predicate: ({ queryKey }) => String(queryKey[0]).startsWith('/v1/problems') }),
   })
@@ -64,8 +65,9 @@ function ProblemView({ id }: { id: string }) {
           title={`Dismiss ${countOf(problem.unfinishedRuns, 'unfinished run')}?`}
           act="Dismiss and resolve"
           stop
-          send={() =>
-            unwrap(gateway.PATCH('/v1/problems/{id}', { params, body: { state: 'resolved', dismissAll: true } }))
+          resource={problem}
+          send={(_, seen) =>
+            patchResource('/v1/problems/{id}', { params, body: { state: 'resolved', dismissAll: true } }, seen)
           }
         >
           <p>Their work stays undone, and later repairs leave them out. To finish them, repair the problem first.</p>

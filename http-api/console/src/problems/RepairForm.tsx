@@ -22,7 +22,8 @@ export function RepairButton({ problem }: { problem: Problem }) {
   )
 }
 
-function RepairForm({ problem: { id, subject, subjects = [] } }: { problem: Problem }) {
+function RepairForm({ problem }: { problem: Problem }) {
+  const { id, subject, subjects = [] } = problem
   const [version, setVersion] = useState('')
   const [resendUnknown, setResendUnknown] = useState(false)
   const versions = useVersions(subject)
@@ -81,7 +82,7 @@ function RepairForm({ problem: { id, subject, subjects = [] } }: { problem: Prob
       </div>
       {planned.length > 0 && (
         <RepairRuns
-          problem={id}
+          problem={problem}
           planned={planned}
           chosen={new Set(runs.filter(({ action }) => action !== 'skip').map(({ run }) => run))}
           onToggle={toggle}

@@ -1,6 +1,6 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import { gateway, unwrap } from '../api/gateway'
+import { asSeen, patchResource } from '../api/save'
 import { CheckInput } from '../forms/inputs'
 import { Button } from '../ui/Button'
 import { Notice } from '../ui/Notice'
@@ -12,7 +12,7 @@ import css from './Problems.module.css'
 const ROWS = 20
 
 interface RepairRunsProps {
-  problem: string
+  problem: { id: string }
   planned: PlannedRun[]
   chosen: ReadonlySet<string>
   onToggle: (run: string) => void
@@ -25,7 +25,11 @@ export function RepairRuns({ problem, planned, chosen, onToggle }: RepairRunsPro
   const [dismissed, setDismissed] = useState<string[]>([])
   const dismiss = useMutation({
     mutationFn: (run: string) =>
-      unwrap(gateway.PATCH('/v1/problems/{id}', { params: { path: { id: problem } }, body: { dismiss: [run] } })),
+      patchResource(
+        '/v1/problems/{id}',
+        { params: { path: { id: problem.id } }, body: { dismiss: [run] } },
+        asSeen(problem),
+      ),
     // The preview is not loaded again, because that could change the choice of the other runs.
     onSuccess: (_, run) => {
       setDismissed([...dismissed, run])

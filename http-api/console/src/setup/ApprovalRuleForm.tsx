@@ -1,8 +1,9 @@
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import type { Schemas } from '../api/gateway'
 import { fetchAll, useList } from '../api/lists'
 import { me } from '../api/reads'
+import { NEW, saveResource } from '../api/save'
 import { DialogForm } from '../forms/dialogs'
 import { freeName } from '../ui/formValues'
 import { MultiPicker } from '../ui/Picker'
@@ -22,7 +23,7 @@ export function ApprovalRuleForm({ done }: { done: (saved: unknown) => void }) {
   async function save() {
     if (tools.length === 0 || approvers.length === 0) throw new Error('Choose at least one tool and one approver.')
     const name = freeName('require-approval', (await fetchAll<Schemas['Policy']>('/v1/policies')).map((policy) => policy.name))
-    return unwrap(gateway.PUT('/v1/policies/{name}', { params: { path: { name } }, body: { mode: 'enforce', rules: [{ id: 'ask', effect: 'ask', tools, approvers }] } }))
+    return saveResource('/v1/policies/{name}', { params: { path: { name } }, body: { mode: 'enforce', rules: [{ id: 'ask', effect: 'ask', tools, approvers }] } }, NEW)
   }
 
   return (

@@ -1,9 +1,10 @@
 import { useQuery } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
 import { useState } from 'react'
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import type { Schemas } from '../api/gateway'
 import { fetchAll } from '../api/lists'
 import { usePermissions } from '../api/permissions'
+import { NEW, saveResource } from '../api/save'
 import { DialogButton, DialogForm } from '../forms/dialogs'
 import { useApproverChoices } from '../forms/useChoices'
 import { STARTER_POLICY, StarterPolicyForm } from '../operate/StarterPolicy'
@@ -58,7 +59,7 @@ function InjectionDefenceForm({ done }: { done: (saved: unknown) => void }) {
     if (approvers.length === 0) throw new Error('Choose at least one approver.')
     const name = freeName('outside-agents', (await loadTaintRules()).map((rule) => rule.name))
     const body = { description: 'Enforces injection findings for agents that run outside the gateway.', external: true, approvers }
-    return unwrap(gateway.PUT('/v1/taint-rules/{name}', { params: { path: { name } }, body }))
+    return saveResource('/v1/taint-rules/{name}', { params: { path: { name } }, body }, NEW)
   }
 
   return (

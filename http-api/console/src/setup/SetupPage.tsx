@@ -112,7 +112,7 @@ export default function SetupPage() {
           <SaveWarnings saved={policy} />
         </SetupStep>
         <SetupStep {...state('retention')} title="Choose a retention time" text={describeRetention(inventory.retention)}
-          actions={<RetentionForm chosen={inventory.retention.modelCalls} look={look('retention')} />} />
+          actions={<RetentionForm retention={inventory.retention} look={look('retention')} />} />
       </ol>
       <OutsideAgents policies={inventory.policies} />
     </Page>

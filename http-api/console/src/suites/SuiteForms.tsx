@@ -1,8 +1,8 @@
-import { useQuery, useQueryClient } from '@tanstack/react-query'
+import { useQuery } from '@tanstack/react-query'
 import { Link, useNavigate } from '@tanstack/react-router'
 import { useState, type ReactNode } from 'react'
-import { gateway, read, unwrap, type Schemas } from '../api/gateway'
-import { requireNew } from '../api/lists'
+import { read, type Schemas } from '../api/gateway'
+import { saveResource, useSeen } from '../api/save'
 import { DialogForm } from '../forms/dialogs'
 import { CheckInput, TextInput } from '../forms/inputs'
 import { JudgePicker } from '../replay/ReplayModelFields'
@@ -27,13 +27,10 @@ export const warningsOf = ({ name, warnings = [] }: Pick<Suite, 'name' | 'warnin
   </Notice>
 )
 
-const definitionText = ({ description, checks, text, judge, exclude }: Suite) => JSON.stringify([description, checks, text, judge, exclude])
-
 /** Creates a suite, or edits the description, the checks and the rules for texts of one. */
 export function SuiteForm({ suite }: { suite?: Suite }) {
   const navigate = useNavigate()
-  const cache = useQueryClient()
-  const [original] = useState(suite)
+  const original = useSeen(suite)
   const [name, setName] = useState(suite?.name ?? '')
   const [description, setDescription] = useState(suite?.description ?? '')
   const [checks, setChecks] = useState((suite?.checks ?? [{ type: 'sameEffects' as const }]).map(toDraft))
@@ -44,11 +41,7 @@ export function SuiteForm({ suite }: { suite?: Suite }) {
     const path = { name: parseName('Name', name) }
     const rules = { text: reviews ? 'review' as const : 'unchecked' as const, judge: reviews ? judge.trim() : '', exclude: exclude.split('\n').map((line) => line.trim()).filter(Boolean) }
     const body = { description: description.trim(), checks: checks.map(toCheck), ...rules }
-    if (!original) await requireNew('/v1/suites', 'suite', path.name)
-    else if (definitionText(await cache.fetchQuery({ ...read('/v1/suites/{name}', { path }), staleTime: 0 })) !== definitionText(original)) {
-      throw new Error(`The suite ${name} was changed after you opened this form. Cancel and open it again.`)
-    }
-    return unwrap<Suite>(gateway.PUT('/v1/suites/{name}', { params: { path }, body }))
+    return saveResource('/v1/suites/{name}', { params: { path }, body }, original)
   }
   return (
     <DialogForm title={suite ? `Edit ${suite.name}` : 'New suite'} send={send} labels={ITEM_LABELS}
@@ -77,11 +70,9 @@ export function CaseForm({ suite, name }: { suite: string; name: string }) {
 }
 
 const caseQuery = (suite: string, name: string) => ({ ...read('/v1/suites/{name}/cases/{case}', { path: { name: suite, case: name } }), gcTime: 0, staleTime: 0 })
-const caseText = ({ input, checks, standIns }: CaseContent) => JSON.stringify([input, checks, standIns])
 
 function LoadedCaseForm({ suite, content }: { suite: string; content: CaseContent }) {
-  const cache = useQueryClient()
-  const [original] = useState(content)
+  const original = useSeen(content)
   const { name } = original
   const isText = typeof (original.input ?? '') === 'string'
   const [input, setInput] = useState<string>()
@@ -90,10 +81,7 @@ function LoadedCaseForm({ suite, content }: { suite: string; content: CaseConten
   const send = async () => {
     if (!isText && input?.trim() === '') throw new Error('Fill in “Input as JSON”.')
     const body = { checks: checks.map(toCheck), standIns: standIns.map(toStandIn) as never, input: input === undefined || isText ? input : json(input) }
-    if (caseText(await cache.fetchQuery(caseQuery(suite, name))) !== caseText(original)) {
-      throw new Error(`The case ${name} was changed after you opened this form. Cancel and open it again.`)
-    }
-    return unwrap(gateway.PUT('/v1/suites/{name}/cases/{case}', { params: { path: { name: suite, case: name } }, body }))
+    return saveResource('/v1/suites/{name}/cases/{case}', { params: { path: { name: suite, case: name } }, body }, original)
   }
   return (
     <DialogForm title={`Edit ${name}`} send={send} labels={ITEM_LABELS} outcome={warningsOf}>

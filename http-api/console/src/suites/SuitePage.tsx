@@ -3,6 +3,7 @@ import { Link, useNavigate, useParams } from '@tanstack/react-router'
 import { Link as PathLink } from 'react-aria-components'
 import { gateway, read, unwrap, type Schemas } from '../api/gateway'
 import { useGrants, usePermissions } from '../api/permissions'
+import { deleteResource, type Seen } from '../api/save'
 import { sessionPath } from '../conversation/urls'
 import { cost } from '../conversation/usage'
 import { mayReadCase } from '../evaluations/access'
@@ -40,8 +41,8 @@ export default function SuitePage() {
   const may = usePermissions()
   const isRequired = suite.requiredBy.length > 0
   const mayWrite = may('suite:write') && (!isRequired || may('admin:suite:write'))
-  const remove = async () => {
-    await unwrap(gateway.DELETE('/v1/suites/{name}', { params: { path: { name } } }))
+  const remove = async (seen: Seen) => {
+    await deleteResource('/v1/suites/{name}', { params: { path: { name } } }, seen)
     await navigate({ to: '/suites' })
   }
   const lead = (suite.description || isRequired) && <>{suite.description} {isRequired && <>A change of <RequiredBy users={suite.requiredBy} /> must pass this suite.</>}</>
@@ -49,7 +50,7 @@ export default function SuitePage() {
     <Page title={name} lead={lead} actions={<>
       {mayWrite && <ShareButton kind="suite" name={name} ownership={suite.ownership} />}
       {mayWrite && !isRequired && (
-        <ActionDialog button="Delete …" title={`Delete ${name}?`} act="Delete" stop send={remove}>
+        <ActionDialog button="Delete …" title={`Delete ${name}?`} act="Delete" stop resource={suite} send={(_, seen) => remove(seen)}>
           <p>The suite, its {countOf(suite.cases, 'case')} and its evaluations are deleted permanently.</p>
         </ActionDialog>
       )}
@@ -105,7 +106,7 @@ function Cases({ suite: { name, cases }, mayWrite }: { suite: Schemas['Suite']; 
     <>
       {saved.status === 'ready' && mayReadCase(grants, saved.source.kind) && <DialogButton button="Edit …"><CaseForm suite={name} name={saved.name} /></DialogButton>}
       <ActionDialog button="Remove …" title={`Remove ${saved.name}?`} act="Remove" stop
-        send={() => unwrap(gateway.DELETE('/v1/suites/{name}/cases/{case}', { params: { path: { name, case: saved.name } } }))}>
+        resource={saved} send={(_, seen) => deleteResource('/v1/suites/{name}/cases/{case}', { params: { path: { name, case: saved.name } } }, seen)}>
         <p>The case and the runs of its trials are deleted permanently.</p>
       </ActionDialog>
     </>

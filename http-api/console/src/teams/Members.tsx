@@ -2,6 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { Schemas } from '../api/gateway'
 import { fetchAll, useList } from '../api/lists'
+import { useSeen } from '../api/save'
 import { ActionDialog } from '../forms/ActionDialog'
 import { DialogButton, DialogForm } from '../forms/dialogs'
 import { FieldRow, SelectInput, TextInput } from '../forms/inputs'
@@ -50,7 +51,7 @@ export function Members({ team, mayWrite }: { team: Team; mayWrite: boolean }) {
           { name: 'Actions', acts: true, show: (id) => mayWrite && <>
             {team.members.includes(id) && !team.leads.includes(id) && (
               <ActionDialog button="Remove …" title={`Remove ${name(id)} from ${team.name}?`} act="Remove" stop
-                send={() => changeTeam(team.name, (stored) => ({ members: stored.members.filter((other) => other !== id), allowances: without(stored.allowances, id) }))}>
+                resource={team} send={(_, seen) => changeTeam(seen, (stored) => ({ members: stored.members.filter((other) => other !== id), allowances: without(stored.allowances, id) }))}>
                 <p>This member loses the team’s models and tools{team.groups.length > 0 && ', unless they are in one of its groups'}.</p>
               </ActionDialog>
             )}
@@ -61,12 +62,13 @@ export function Members({ team, mayWrite }: { team: Team; mayWrite: boolean }) {
   )
 }
 
-function AddMembersForm({ team }: { team: Team }) {
+function AddMembersForm({ team: shown }: { team: Team }) {
+  const team = useSeen(shown)
   const [chosen, choose] = useState<string[]>([])
   const people = useList('/v1/people', 'admin:people:read').filter(({ status, teams }) => status === 'active' && !teams.includes(team.name))
   function save() {
     if (chosen.length === 0) throw new Error('Choose or type at least one person.')
-    return changeTeam(team.name, ({ members }) => ({ members: [...new Set([...members, ...chosen.map(toPrincipal)])] }))
+    return changeTeam(team, ({ members }) => ({ members: [...new Set([...members, ...chosen.map(toPrincipal)])] }))
   }
   return (
     <DialogForm title={`Add members to ${team.name}`} act="Add" send={save}>
@@ -77,11 +79,12 @@ function AddMembersForm({ team }: { team: Team }) {
 }
 
 /** Sets the allowance of one person or service, or the default for all members. */
-export function AllowanceForm({ team, person }: { team: Team; person?: string }) {
+export function AllowanceForm({ team: shown, person }: { team: Team; person?: string }) {
+  const team = useSeen(shown)
   const [form, setForm] = useState(splitAmount(person ? team.allowances[person] : team.memberBudget))
   function save() {
     const amount = joinAmount('US dollars', form.money, form.period)
-    return changeTeam(team.name, ({ allowances }) => (person ? { allowances: { ...without(allowances, person), ...(amount && { [person]: amount }) } } : { memberBudget: amount }))
+    return changeTeam(team, ({ allowances }) => (person ? { allowances: { ...without(allowances, person), ...(amount && { [person]: amount }) } } : { memberBudget: amount }))
   }
   return (
     <DialogForm title={person ? `${person.startsWith('user:') ? 'Allowance' : 'Cap'} of ${name(person)}` : 'Allowance for each member'} send={save}>

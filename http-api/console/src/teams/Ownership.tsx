@@ -1,6 +1,8 @@
+import { useQuery } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { read, type Schemas } from '../api/gateway'
 import { useList } from '../api/lists'
+import { saveResource, useSeen } from '../api/save'
 import { useViewer } from '../api/viewer'
 import { DialogButton, DialogForm } from '../forms/dialogs'
 import { CheckInput } from '../forms/inputs'
@@ -29,18 +31,27 @@ export const linkUnlessShared = (definition: Owned & { name: string }, link: Rea
 /** A button that shares a definition with all teams, or gives it to another team. */
 export function ShareButton({ ownership, ...definition }: Definition & Owned) {
   if (ownership?.access !== 'change') return null
-  return <DialogButton button="Share …"><ShareForm definition={definition} ownership={ownership} /></DialogButton>
+  return <DialogButton button="Share …"><ShareLoader definition={definition} /></DialogButton>
 }
 
-function ShareForm({ definition, ownership }: { definition: Definition; ownership: Ownership }) {
+/** The ownership has a tag of its own, which its definition does not carry. */
+function ShareLoader({ definition }: { definition: Definition }) {
+  const query = definition.kind === 'workflow' ? read('/v1/owners/workflow/{namespace}/{name}', { path: definition }) : read('/v1/owners/{kind}/{name}', { path: definition })
+  const { data, error } = useQuery({ ...query as ReturnType<typeof read<'/v1/owners/{kind}/{name}'>>, gcTime: 0, staleTime: 0 })
+  if (data) return <ShareForm definition={definition} ownership={data} />
+  return <DialogForm title={`Share ${definition.name}`} ready={false} send={async () => {}}><p role="status">{error?.message ?? 'Loading …'}</p></DialogForm>
+}
+
+function ShareForm({ definition, ownership: shown }: { definition: Definition; ownership: Ownership }) {
+  const ownership = useSeen(shown)
   const [team, setTeam] = useState(ownership.team ?? '')
   const [shared, setShared] = useState(!!ownership.shared)
   const { teams, separation } = useViewer()
   const choices = [...teams, ...useList('/v1/teams', 'admin:team:read')].map(({ name }) => name)
   const body = { shared, ...(team !== (ownership.team ?? '') && { team: team || null }) }
   const save = () => (definition.kind === 'workflow'
-    ? unwrap(gateway.PUT('/v1/owners/workflow/{namespace}/{name}', { params: { path: definition }, body }))
-    : unwrap(gateway.PUT('/v1/owners/{kind}/{name}', { params: { path: definition }, body })))
+    ? saveResource('/v1/owners/workflow/{namespace}/{name}', { params: { path: definition }, body }, ownership)
+    : saveResource('/v1/owners/{kind}/{name}', { params: { path: definition }, body }, ownership))
   return (
     <DialogForm title={`Share ${definition.name}`} send={save}>
       <Picker label="Team" optional options={choices} placeholder={ownership.team ? 'administrators' : ownerOf(ownership)} value={team} onChange={setTeam} hint="The members of this team can change it." />

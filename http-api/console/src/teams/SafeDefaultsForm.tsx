@@ -19,7 +19,7 @@ export function SafeDefaultsForm() {
   ]
   const list = useLongList(stopped, 'Search the list', ({ name }) => name, 8)
   return (
-    <DialogForm title="Turn the safe defaults on?" act="Turn on" send={turnOnSafeDefaults}>
+    <DialogForm title="Turn the safe defaults on?" act="Turn on" send={() => turnOnSafeDefaults(data?.seen)}>
       <p>Teams are then separated, and a key has only what its team and its roles give it.</p>
       <p>Members cannot get around a tool’s safeguards, and a leaver’s work pauses. You can undo this step.</p>
       {error && <Notice tone="failure">The gateway could not check what would stop working. {error.message}</Notice>}

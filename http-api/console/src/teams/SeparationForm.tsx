@@ -12,7 +12,7 @@ export function SeparationForm() {
   const data = preview && (preview.keys ?? [])
   const keys = useLongList(data ?? [], 'Search keys', ({ id, principal }) => `${id} ${principal}`, 8)
   return (
-    <DialogForm title="Turn separation on?" act="Turn on" send={separateTeams}>
+    <DialogForm title="Turn separation on?" act="Turn on" send={() => separateTeams(preview?.seen)}>
       <p>People and keys then see only their own content and that of their teams. You can turn it off again.</p>
       {error && <Notice tone="failure">The gateway could not check which keys lose access. {error.message}</Notice>}
       {!data && !error && <p className="quiet" role="status">Checking which keys lose access …</p>}

@@ -1,4 +1,5 @@
 import { useState } from 'react'
+import { useSeen } from '../api/save'
 import { DialogButton, DialogForm } from '../forms/dialogs'
 import { useChannelChoices } from '../forms/useChoices'
 import { MultiPicker } from '../ui/Picker'
@@ -28,9 +29,10 @@ export function TeamChannels({ team, mayWrite }: { team: Team; mayWrite: boolean
   )
 }
 
-function ChannelsForm({ team }: { team: Team }) {
+function ChannelsForm({ team: shown }: { team: Team }) {
+  const team = useSeen(shown)
   const [channels, setChannels] = useState(team.warn?.channels ?? [])
-  const send = () => changeTeam(team.name, ({ warn }) => ({ warn: { ...warn, channels } as Team['warn'] }))
+  const send = () => changeTeam(team, ({ warn }) => ({ warn: { ...warn, channels } as Team['warn'] }))
   return (
     <DialogForm title={`Channels of ${team.name}`} send={send}>
       <MultiPicker

@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import { useList } from '../api/lists'
+import type { Seen } from '../api/save'
 import { BoundMultiPicker, BoundText } from '../forms/boundInputs'
 import { definitionOf, type Draft } from '../forms/draft'
 import { FieldRow, SelectInput, TextInput } from '../forms/inputs'
@@ -13,22 +14,22 @@ import { abridge } from '../ui/quantities'
 import { PERIODS, splitAmount, toPrincipal } from './amounts'
 import { separateTeams } from './separation'
 import { SeparationOffer } from './SeparationOffer'
-import { loadTeam, saveTeam, type Team } from './team'
+import { saveTeam, type Team } from './team'
 
 interface TeamFormProps { team?: Team; look?: 'plain' | 'main'; offersSeparation?: boolean; done: (saved: Team) => void; /** Runs after the team is stored, as a part of the save. */ afterSave?: () => Promise<unknown> }
 
 /** Creates or edits a team. Only an administrator may change all of these fields. */
 export function TeamForm({ team, look, offersSeparation, done, afterSave }: TeamFormProps) {
   const [separates, setSeparates] = useState(false)
-  async function save(name: string, draft: Draft) {
+  async function save(name: string, draft: Draft, seen: Seen | undefined) {
     const { members = [], leads = [] } = draft as Partial<Team>
-    const saved = await saveTeam(name, { ...draft, members: members.map(toPrincipal), leads: leads.map(toPrincipal) })
+    const saved = await saveTeam(name, { ...draft, members: members.map(toPrincipal), leads: leads.map(toPrincipal) }, seen)
     if (offersSeparation && separates) await separateTeams()
     await afterSave?.()
     return saved
   }
   return (
-    <ResourceDialog noun="team" name={team?.name} look={look} initial={team ? definitionOf(team) : {}} load={loadTeam} save={save} done={done}>
+    <ResourceDialog noun="team" resource={team} look={look} initial={team ? definitionOf(team) : {}} save={save} done={done}>
       {offersSeparation && <SeparationOffer onChange={setSeparates} />}
       <TeamFields />
     </ResourceDialog>

@@ -1,8 +1,9 @@
 import { useSuspenseQuery } from '@tanstack/react-query'
 import { useNavigate, useParams } from '@tanstack/react-router'
 import { useState } from 'react'
-import { gateway, read, unwrap } from '../api/gateway'
+import { read } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
+import { deleteResource } from '../api/save'
 import { useViewer } from '../api/viewer'
 import { DialogButton } from '../forms/dialogs'
 import { IssuedKeyCard } from '../keys/IssuedKeyCard'
@@ -56,7 +57,7 @@ export default function TeamPage() {
   const actions = (
     <>
       {may('admin:team:write') && (
-        <DeleteDialog kind="team" name={name} done={() => go({ to: '/teams' })} remove={(confirm) => unwrap(gateway.DELETE('/v1/teams/{name}', { params: { ...params, query: { confirm } } }))}>
+        <DeleteDialog kind="team" name={name} done={() => go({ to: '/teams' })} resource={team} remove={(seen, confirm) => deleteResource('/v1/teams/{name}', { params: { ...params, query: { confirm } } }, seen)}>
           <p>Its members and keys lose the team’s models and tools, and its budgets no longer apply.</p>
         </DeleteDialog>
       )}

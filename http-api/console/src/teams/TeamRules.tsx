@@ -16,7 +16,7 @@ export function TeamPolicies({ team }: { team: string }) {
   return (
     <>
       <SaveWarnings saved={saved} />
-      <Card title="Policies" actions={<NewPolicy existing={policies} team={team} done={setSaved} />}>
+      <Card title="Policies" actions={<NewPolicy team={team} done={setSaved} />}>
         <p>
           A team’s policy denies some of the team’s calls, or requires approval for them. The company’s policies apply
           as well.

@@ -1,15 +1,24 @@
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { load, type Schemas } from '../api/gateway'
+import { asSeen, saveResource, type Seen } from '../api/save'
 
-const body = { separation: 'teams' as const }
+type Change = Pick<Schemas['AccessSettings'], 'separation' | 'defaults'>
 
-export const separateTeams = () => unwrap(gateway.PUT('/v1/access-settings', { body }))
+const loadSettings = async () => asSeen(await load('/v1/access-settings'))
+
+/** Sets one field. A step of the set-up has shown no settings, so it changes the current ones. */
+const change = (body: Change) => async (seen?: Seen) => saveResource('/v1/access-settings', { body }, seen ?? await loadSettings())
+
+const preview = (body: Change) => async () => {
+  const seen = await loadSettings()
+  return { ...await saveResource('/v1/access-settings', { params: { query: { dryRun: true } }, body }, seen), seen }
+}
+
+export const separateTeams = change({ separation: 'teams' })
 
 /** Returns the keys that separation would take access from, and what that list can miss. It changes nothing. */
-export const previewSeparation = () => unwrap<Schemas['AccessSettings']>(gateway.PUT('/v1/access-settings', { params: { query: { dryRun: true } }, body }))
+export const previewSeparation = preview({ separation: 'teams' })
 
-const safe = { defaults: '0.7' as const }
-
-export const turnOnSafeDefaults = () => unwrap(gateway.PUT('/v1/access-settings', { body: safe }))
+export const turnOnSafeDefaults = change({ defaults: '0.7' })
 
 /** Returns the keys and definitions that the safe defaults would stop. It changes nothing. */
-export const previewSafeDefaults = () => unwrap<Schemas['AccessSettings']>(gateway.PUT('/v1/access-settings', { params: { query: { dryRun: true } }, body: safe }))
+export const previewSafeDefaults = preview({ defaults: '0.7' })

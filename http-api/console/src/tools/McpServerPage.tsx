@@ -2,7 +2,8 @@ import { useMutation, useQueryClient, useSuspenseQuery } from '@tanstack/react-q
 import { useNavigate, useParams } from '@tanstack/react-router'
 import { useState, type ReactNode } from 'react'
 import { Label, TextArea, TextField } from 'react-aria-components'
-import { gateway, read, unwrap, type Schemas } from '../api/gateway'
+import { read, type Schemas } from '../api/gateway'
+import { saveResource, useSeen } from '../api/save'
 import { CheckInput, MoreFields, SelectInput, TextInput } from '../forms/inputs'
 import { Button, ButtonLink } from '../ui/Button'
 import { parseName } from '../ui/formValues'
@@ -26,10 +27,12 @@ export default function McpServerPage() {
 
 function StoredServer({ name }: { name: string }) {
   const server = useSuspenseQuery({ ...read('/v1/mcp-servers/{name}', { path: { name } }), gcTime: 0 }).data
-  return <ServerForm stored={serverDefinition(server)} />
+  return <ServerForm server={server} />
 }
 
-function ServerForm({ stored }: { stored?: Schemas['McpServerDefinition'] }) {
+function ServerForm({ server }: { server?: Schemas['McpServer'] }) {
+  const seen = useSeen(server)
+  const stored = seen && serverDefinition(seen)
   const go = useNavigate()
   const cache = useQueryClient()
   const [draft, setDraft] = useState(() => draftOf(stored))
@@ -38,10 +41,7 @@ function ServerForm({ stored }: { stored?: Schemas['McpServerDefinition'] }) {
   const save = useMutation({
     async mutationFn() {
       const name = parseName('Name', draft.name)
-      if (!stored && (await unwrap(gateway.GET('/v1/mcp-servers'))).items.some((server) => server.name === name)) {
-        throw new Error(`An MCP server named “${name}” already exists. Choose another name, or edit that server.`)
-      }
-      return unwrap(gateway.PUT('/v1/mcp-servers/{name}', { params: { path: { name } }, body: definitionFrom(draft, stored) }))
+      return saveResource('/v1/mcp-servers/{name}', { params: { path: { name } }, body: definitionFrom(draft, stored) }, seen)
     },
     onSuccess: () => cache.invalidateQueries().then(() => go({ to: needsConnection ? '/connections' : '/tools' })),
   })

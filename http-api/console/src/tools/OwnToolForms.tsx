@@ -1,8 +1,8 @@
 import { useNavigate } from '@tanstack/react-router'
 import { useState } from 'react'
-import { gateway, load, unwrap, type Schemas } from '../api/gateway'
-import { requireNew } from '../api/lists'
+import type { Schemas } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
+import { NEW, saveResource, useSeen, type Seen } from '../api/save'
 import { ActionDialog } from '../forms/ActionDialog'
 import { DialogForm } from '../forms/dialogs'
 import { CheckInput, FieldRow, SelectInput, TextInput } from '../forms/inputs'
@@ -21,8 +21,8 @@ const METHODS = Object.fromEntries(Object.keys(METHOD_RISKS).map((method) => [me
 export const SCHEMES = { bearer: 'Bearer token', basic: 'Basic authentication', header: 'API key in a header', query: 'API key in the query' }
 export const needsKeyName = (scheme: string): boolean => scheme === 'header' || scheme === 'query'
 
-const saveTool = (name: string, body: unknown) =>
-  unwrap(gateway.PUT('/v1/tools/{name}', { params: { path: { name } }, body: body as Schemas['ToolDefinition'] }))
+const saveTool = (name: string, body: unknown, seen: Seen | undefined) =>
+  saveResource('/v1/tools/{name}', { params: { path: { name } }, body: body as Schemas['ToolDefinition'] }, seen)
 
 /** Creates a tool for one HTTP request. Each placeholder in its URL becomes a required argument. */
 export function HttpToolForm() {
@@ -37,11 +37,10 @@ export function HttpToolForm() {
 
   async function save() {
     const name = parseName('Name', form.name)
-    await requireNew('/v1/tools', 'tool', name)
     const parameters = withUrlArguments({ type: 'object' }, url)
     const credential = secret === '' ? undefined : { secret, scheme, ...(needsKeyName(scheme) && { keyName }) }
     const failsWhen = form.failsWhen.trim() || undefined
-    return saveTool(name, { kind: 'http', description, failsWhen, ...trustChange(undefined, trusted), risk: METHOD_RISKS[method], parameters, config: { method, url: url.trim(), credential, ...access, ...(user && { authentication: { user } }) } })
+    return saveTool(name, { kind: 'http', description, failsWhen, ...trustChange(undefined, trusted), risk: METHOD_RISKS[method], parameters, config: { method, url: url.trim(), credential, ...access, ...(user && { authentication: { user } }) } }, NEW)
   }
 
   return (
@@ -67,15 +66,15 @@ export function HttpToolForm() {
 
 const urlOf = ({ config }: Tool): string => (config as { url?: string }).url ?? ''
 
-/** Edits the description and the URL of an HTTP tool. It reads the definition again, so that it keeps all other fields. */
-export function HttpRequestForm({ tool, done }: { tool: Tool; done: (saved: unknown) => void }) {
+/** Edits the description and the URL of an HTTP tool. */
+export function HttpRequestForm({ tool: shown, done }: { tool: Tool; done: (saved: unknown) => void }) {
+  const tool = useSeen(shown)
   const [description, setDescription] = useState(tool.description)
   const [url, setUrl] = useState(urlOf(tool))
 
   async function save() {
-    const stored = await load('/v1/tools/{name}', { path: { name: tool.name } })
-    const parameters = withUrlArguments(stored.parameters, url, urlOf(stored))
-    return saveTool(tool.name, { ...definitionOf(stored), description, parameters, config: { ...stored.config, url: url.trim() } })
+    const parameters = withUrlArguments(tool.parameters, url, urlOf(tool))
+    return saveTool(tool.name, { ...definitionOf(tool), description, parameters, config: { ...tool.config, url: url.trim() } }, tool)
   }
 
   return (
@@ -98,6 +97,6 @@ export function ToolJsonDialog({ tool }: { tool?: Tool }) {
   return (
     <ActionDialog button={tool ? 'Edit definition …' : 'Define with JSON …'} title={tool ? `Edit ${tool.name}` : 'New tool'} act="Save"
       fields={tool ? [definition] : [{ name: 'name', needed: true }, definition]}
-      send={async (filled) => saveTool(tool?.name ?? filled.name!, json(filled.definition!))} />
+      resource={tool} send={async (filled, seen) => saveTool(tool?.name ?? filled.name!, json(filled.definition!), seen)} />
   )
 }

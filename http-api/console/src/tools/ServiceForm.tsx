@@ -1,8 +1,8 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useNavigate } from '@tanstack/react-router'
 import { useState, type ReactNode } from 'react'
-import { gateway, unwrap, type Schemas } from '../api/gateway'
-import { fetchAll } from '../api/lists'
+import type { Schemas } from '../api/gateway'
+import { saveResource, useSeen } from '../api/save'
 import { CheckInput, TextInput } from '../forms/inputs'
 import { Button, ButtonLink } from '../ui/Button'
 import { parseName } from '../ui/formValues'
@@ -36,7 +36,8 @@ interface ServiceFormProps {
 const suggestName = (title: string): string => title.toLowerCase().match(/[a-z0-9]+/g)?.slice(0, 2).join('-').slice(0, 40) ?? ''
 
 /** Chooses the operations of a previewed document, and saves the service with exactly that document. */
-export function ServiceForm({ stored, preview, source, scheme, children }: ServiceFormProps) {
+export function ServiceForm({ stored: shown, preview, source, scheme, children }: ServiceFormProps) {
+  const stored = useSeen(shown)
   const go = useNavigate()
   const cache = useQueryClient()
   const storedApprovers = (id: string): string[] => stored?.tools?.[id]?.approvers ?? []
@@ -81,16 +82,13 @@ export function ServiceForm({ stored, preview, source, scheme, children }: Servi
       const name = parseName('Name', form.name)
       if (chosen.length === 0) throw new Error('Choose at least one operation.')
       if (needsApprovers && form.approvers.length === 0) throw new Error('Choose at least one approver.')
-      if (!stored && (await fetchAll<Service>('/v1/openapi-services')).some((service) => service.name === name)) {
-        throw new Error(`A service named “${name}” already exists. Choose another name, or update that service.`)
-      }
       const body = {
         description: stored?.description, prefix: stored?.prefix, timeout: stored?.timeout,
         ...source, documentDigest: preview.documentDigest, baseUrl: form.baseUrl.trim(),
         operations: chosenIds, tools: withTrust(overrides(), chosenIds, trusted), ...access,
         ...(user ? { authentication: { user } } : form.secret !== '' && { secret: form.secret, ...scheme }),
       }
-      return unwrap(gateway.PUT('/v1/openapi-services/{name}', { params: { path: { name } }, body }))
+      return saveResource('/v1/openapi-services/{name}', { params: { path: { name } }, body }, stored)
     },
     async onSuccess(saved) {
       await cache.invalidateQueries()

@@ -2,6 +2,7 @@ import { useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
+import { deleteResource, saveResource, useSeen } from '../api/save'
 import { ActionDialog } from '../forms/ActionDialog'
 import { DialogButton, DialogForm } from '../forms/dialogs'
 import { ShareButton } from '../teams/Ownership'
@@ -26,7 +27,7 @@ export function ServiceCard({ service, tools }: { service: Schemas['OpenApiServi
     <>
       <ShareButton kind="openapi-service" name={name} ownership={service.ownership} />
       <ButtonLink href={`/tools/-import/${name}`}>Update</ButtonLink>
-      <DeleteDialog kind="openapi-service" name={name} remove={() => unwrap(gateway.DELETE('/v1/openapi-services/{name}', { params: { path: { name } } }))}>
+      <DeleteDialog kind="openapi-service" name={name} resource={service} remove={(seen) => deleteResource('/v1/openapi-services/{name}', { params: { path: { name } } }, seen)}>
         <p>This also deletes its {countOf(operations.length, 'tool')}.</p>
       </DeleteDialog>
     </>
@@ -57,7 +58,7 @@ export function ServerCard({ server, tools }: { server: Schemas['McpServer']; to
         <>
           {items.length > 0 && <DialogButton button="Declare trust …" look="plain"><ServerTrustForm server={server} items={items} /></DialogButton>}
           <ButtonLink href={`/tools/-mcp/${name}`}>Edit</ButtonLink>
-          <DeleteDialog kind="mcp-server" name={name} remove={() => unwrap(gateway.DELETE('/v1/mcp-servers/{name}', { params: { path: { name } } }))}>
+          <DeleteDialog kind="mcp-server" name={name} resource={server} remove={(seen) => deleteResource('/v1/mcp-servers/{name}', { params: { path: { name } } }, seen)}>
             <p>This also deletes its tools.</p>
           </DeleteDialog>
         </>
@@ -76,13 +77,14 @@ export function ServerCard({ server, tools }: { server: Schemas['McpServer']; to
 }
 
 /** Stores an answer for every listed tool, so that the question returns only for new ones. */
-function ServerTrustForm({ server, items }: { server: Schemas['McpServer']; items: string[] }) {
+function ServerTrustForm({ server: shown, items }: { server: Schemas['McpServer']; items: string[] }) {
+  const server = useSeen(shown)
   const [trusted, setTrusted] = useState(() => items.filter((item) => isTrusted(serverDefinition(server).tools?.[item])))
   async function save() {
     const params = { path: { name: server.name } }
-    const { tools = {}, ...stored } = serverDefinition(await unwrap(gateway.GET('/v1/mcp-servers/{name}', { params })))
+    const { tools = {}, ...stored } = serverDefinition(server)
     const answers = items.map((item) => [item, { ...tools[item], taint: { ...tools[item]?.taint, trusted: trusted.includes(item) } }])
-    return unwrap(gateway.PUT('/v1/mcp-servers/{name}', { params, body: { ...stored, tools: { ...tools, ...Object.fromEntries(answers) } } }))
+    return saveResource('/v1/mcp-servers/{name}', { params, body: { ...stored, tools: { ...tools, ...Object.fromEntries(answers) } } }, server)
   }
   return <DialogForm title={`Declare the trust of ${server.name}`} send={save}><TrustList items={items} trusted={trusted} onChange={setTrusted} /></DialogForm>
 }

@@ -1,9 +1,10 @@
 import { useSuspenseQuery } from '@tanstack/react-query'
 import { useNavigate, useParams } from '@tanstack/react-router'
 import { useState } from 'react'
-import { gateway, read, unwrap, type Schemas } from '../api/gateway'
+import { read, type Schemas } from '../api/gateway'
 import { useList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
+import { deleteResource, useSeen } from '../api/save'
 import { DialogButton, DialogForm } from '../forms/dialogs'
 import { CheckInput, SelectInput, TextInput } from '../forms/inputs'
 import { ActivityCard } from '../problems/Activity'
@@ -20,7 +21,7 @@ import { FailsWhenInput } from './FailsWhenInput'
 import { ApproversInput } from './fields'
 import { HttpRequestForm, ToolJsonDialog } from './OwnToolForms'
 import { ToolApproval } from './ToolApproval'
-import { approversOf, hasOwnRules, permissionFor, saveRules } from './toolRules'
+import { approversOf, hasOwnRules, permissionFor, savePolicyRule, saveRules } from './toolRules'
 import css from './Tools.module.css'
 import { RISKS, sourceOf, type Tool } from './toolSources'
 import { isTrusted, trustChange } from './trust'
@@ -42,7 +43,8 @@ export default function ToolPage() {
   const params = { path: { name } }
   const tool = useSuspenseQuery(read('/v1/tools/{name}', params)).data
   const may = usePermissions()
-  const approvers = approversOf(tool, useList('/v1/policies', 'admin:policy:read'))
+  const policies = useList('/v1/policies', 'admin:policy:read')
+  const approvers = approversOf(tool, policies)
   const [saved, setSaved] = useState<unknown>()
   const source = sourceOf(tool)
   const { method, path, url } = (tool.config ?? {}) as Record<string, string | undefined>
@@ -50,7 +52,7 @@ export default function ToolPage() {
     <>
       {source.kind === 'own' && (
         <>
-          <DeleteDialog kind="tool" name={name} remove={() => unwrap(gateway.DELETE('/v1/tools/{name}', { params }))} done={() => go({ to: '/tools' })} />
+          <DeleteDialog kind="tool" name={name} resource={tool} remove={(seen) => deleteResource('/v1/tools/{name}', { params }, seen)} done={() => go({ to: '/tools' })} />
           <ShareButton kind="tool" name={name} ownership={tool.ownership} />
           <ToolJsonDialog tool={tool} />
           {tool.kind === 'http' && <DialogButton button="Edit request …" look="plain"><HttpRequestForm tool={tool} done={setSaved} /></DialogButton>}
@@ -58,7 +60,7 @@ export default function ToolPage() {
       )}
       {hasOwnRules(tool) && <DialogButton button="Edit …" look="plain"><SettingsForm tool={tool} /></DialogButton>}
       <DialogButton button={approvers.length > 0 ? 'Change approval …' : 'Require approval …'} look="plain">
-        <ApprovalForm tool={tool} current={approvers} done={setSaved} />
+        <ApprovalForm tool={tool} policies={policies} done={setSaved} />
       </DialogButton>
     </>
   )
@@ -94,13 +96,17 @@ export default function ToolPage() {
   )
 }
 
-function ApprovalForm({ tool, current, done }: { tool: Tool; current: string[]; done: (saved: unknown) => void }) {
+function ApprovalForm({ tool: shown, policies, done }: { tool: Tool; policies: Schemas['Policy'][]; done: (saved: unknown) => void }) {
+  const tool = useSeen(shown)
+  const seenPolicies = useSeen(policies)
+  const current = approversOf(tool, seenPolicies)
   const [isRequired, setRequired] = useState(true)
   const [approvers, setApprovers] = useState(current)
   const repaired = tool.approval?.repairArguments ?? false
   const [repairs, setRepairs] = useState(repaired)
   function save() {
     if (isRequired && approvers.length === 0) throw new Error('Choose at least one approver.')
+    if (!hasOwnRules(tool)) return savePolicyRule(tool, isRequired ? approvers : [], seenPolicies)
     return saveRules(tool, { approvers: isRequired ? approvers : [], ...(repairs !== repaired && { approval: { ...tool.approval, repairArguments: repairs } as Schemas['ApprovalPolicy'] }) })
   }
   return (
@@ -114,7 +120,8 @@ function ApprovalForm({ tool, current, done }: { tool: Tool; current: string[]; 
   )
 }
 
-function SettingsForm({ tool }: { tool: Tool }) {
+function SettingsForm({ tool: shown }: { tool: Tool }) {
+  const tool = useSeen(shown)
   const [risk, setRisk] = useState(tool.risk)
   const confirmed = tool.confirm ?? false
   const [confirm, setConfirm] = useState(confirmed)

@@ -1,7 +1,8 @@
 import { useState } from 'react'
-import { ApiError, gateway, unwrap } from '../api/gateway'
-import { requireNew, useList } from '../api/lists'
+import { ApiError } from '../api/gateway'
+import { useList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
+import { NEW, saveResource } from '../api/save'
 import { DialogButton, DialogForm } from '../forms/dialogs'
 import { TextInput } from '../forms/inputs'
 import { parseName } from '../ui/formValues'
@@ -27,9 +28,8 @@ function NewSecret({ isLogin, done }: { isLogin: boolean; done: (name: string) =
   const [form, setForm] = useState({ name: '', username: '', value: '' })
   async function save(): Promise<string> {
     const name = parseName('Secret name', form.name)
-    await requireNew('/v1/secrets', 'secret', name)
     const value = isLogin ? JSON.stringify({ username: form.username, password: form.value }) : form.value
-    await unwrap(gateway.PUT('/v1/secrets/{name}', { params: { path: { name } }, body: { value } }))
+    await saveResource('/v1/secrets/{name}', { params: { path: { name } }, body: { value } }, NEW)
     return name
   }
   return (

@@ -1,5 +1,5 @@
-import { gateway, load, unwrap, type Schemas } from '../api/gateway'
-import { fetchAll } from '../api/lists'
+import { load, type Schemas } from '../api/gateway'
+import { asSeen, deleteResource, reconcile, saveResource, type Seen } from '../api/save'
 import { definitionOf } from '../ui/formValues'
 import { serverDefinition } from './mcpDraft'
 import { sourceOf, type Risk, type Tool } from './toolSources'
@@ -38,31 +38,34 @@ export function approversOf(tool: Tool, policies: Policy[]): string[] {
 const changed = <T extends object>(stored: T | undefined, change: RuleChange) =>
   ({ ...stored, ...change, ...(change.approvers?.length === 0 && { approval: undefined }) })
 
-/** Stores the change where the tool is defined. It reads the definition again, so that it keeps other people's changes. */
-export async function saveRules(tool: Tool, change: RuleChange): Promise<unknown> {
+/** Stores the change where the tool is defined. */
+export async function saveRules(tool: Seen<Tool>, change: RuleChange): Promise<unknown> {
   const { kind, name, item = '' } = sourceOf(tool)
-  if (!hasOwnRules(tool)) return savePolicyRule(tool, change.approvers ?? [])
-  const params = { path: { name: kind === 'own' ? tool.name : name } }
+  if (kind === 'own') return saveResource('/v1/tools/{name}', { params: { path: { name: tool.name } }, body: changed(definitionOf(tool), change) as Schemas['ToolDefinition'] }, tool)
+  // The user has seen only this tool's part of its source. That part is checked after the source is read, so that no change can slip between.
+  const params = { path: { name } }
+  const requireSameTool = () => reconcile('/v1/tools/{name}', { path: { name: tool.name } }, changed(tool, change), tool)
   if (kind === 'openapi') {
-    const service = definitionOf(await unwrap(gateway.GET('/v1/openapi-services/{name}', { params }))) as Schemas['OpenApiServiceDefinition']
+    const stored = asSeen(await load('/v1/openapi-services/{name}', params))
+    await requireSameTool()
+    const service = definitionOf(stored) as Schemas['OpenApiServiceDefinition']
     const body = { ...service, tools: { ...service.tools, [item]: changed(service.tools?.[item], change) } }
-    return unwrap(gateway.PUT('/v1/openapi-services/{name}', { params, body }))
+    return saveResource('/v1/openapi-services/{name}', { params, body }, stored)
   }
-  if (kind === 'mcp') {
-    const server = serverDefinition(await unwrap(gateway.GET('/v1/mcp-servers/{name}', { params })))
-    const body = { ...server, tools: { ...server.tools, [item]: changed(server.tools?.[item], change) } }
-    return unwrap(gateway.PUT('/v1/mcp-servers/{name}', { params, body }))
-  }
-  const stored = definitionOf(await load('/v1/tools/{name}', params))
-  return unwrap(gateway.PUT('/v1/tools/{name}', { params, body: changed(stored, change) as Schemas['ToolDefinition'] }))
+  const stored = asSeen(await load('/v1/mcp-servers/{name}', params))
+  await requireSameTool()
+  const server = serverDefinition(stored)
+  const body = { ...server, tools: { ...server.tools, [item]: changed(server.tools?.[item], change) } }
+  return saveResource('/v1/mcp-servers/{name}', { params, body }, stored)
 }
 
-async function savePolicyRule(tool: Tool, approvers: string[]): Promise<unknown> {
+/** Stores the approvers of a tool whose definition cannot be changed. */
+export async function savePolicyRule(tool: Tool, approvers: string[], policies: Seen<Policy[]>): Promise<unknown> {
   const params = { path: { name: APPROVAL_POLICY } }
-  const stored = (await fetchAll<Policy>('/v1/policies')).find(({ name }) => name === APPROVAL_POLICY)
+  const stored = asSeen(policies.find(({ name }) => name === APPROVAL_POLICY))
   const rules = stored?.rules.filter((rule) => !isRuleFor(tool)(rule)) ?? []
   if (approvers.length > 0) rules.push({ id: tool.name, effect: 'ask', tools: [tool.name], approvers })
-  if (rules.length === 0) return stored && unwrap(gateway.DELETE('/v1/policies/{name}', { params }))
+  if (rules.length === 0) return stored && deleteResource('/v1/policies/{name}', { params }, stored)
   const description = stored?.description ?? 'The approvals that were set on the pages of tools.'
-  return unwrap(gateway.PUT('/v1/policies/{name}', { params, body: { description, mode: 'enforce', rules } }))
+  return saveResource('/v1/policies/{name}', { params, body: { description, mode: 'enforce', rules } }, stored)
 }

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import { read, type Schemas } from '../api/gateway'
+import type { Seen } from '../api/save'
 import { ActionDialog } from '../forms/ActionDialog'
 import { Notice } from './Notice'
 import { countOf } from './quantities'
@@ -16,12 +17,13 @@ export function describeUsers({ items, hidden = 0, omitted = 0 }: Schemas['Resou
   return [...named, ...(hidden + omitted > 0 ? [`${hidden + omitted} that cannot be listed here`] : [])]
 }
 
-interface DeleteDialogProps {
+interface DeleteDialogProps<Resource> {
   /** The kind as `GET /v1/references` names it, such as `secret`. */
   kind: string
   name: string
+  resource: Resource
   /** Sends the request. `inUse` is true if the dialog has shown users of the resource, so the user has confirmed that. */
-  remove: (inUse: boolean) => Promise<unknown>
+  remove: (seen: Seen<Resource>, inUse: boolean) => Promise<unknown>
   /** Runs after the deletion, for example to leave the resource's page. */
   done?: () => unknown
   look?: 'quiet' | 'plain' | 'stop'
@@ -29,13 +31,13 @@ interface DeleteDialogProps {
 }
 
 /** A button that deletes a resource after a dialog has named the resources that use it. */
-export function DeleteDialog({ kind, name, remove, done, look, children }: DeleteDialogProps) {
+export function DeleteDialog<Resource>({ kind, name, resource, remove, done, look, children }: DeleteDialogProps<Resource>) {
   // The dialog's content starts this query, so that a table does not send one request for each row.
   const users = useQuery({ ...references(kind, name), enabled: false })
   const inUse = !!users.data && describeUsers(users.data).length > 0
   return (
     <ActionDialog button="Delete …" title={`Delete ${name}?`} act={inUse ? 'Delete anyway' : 'Delete'} stop look={look} ready={!users.isFetching}
-      send={() => remove(inUse)} done={done} failed={() => void users.refetch()}>
+      resource={resource} send={(_, seen) => remove(seen, inUse)} done={done} failed={() => void users.refetch()}>
       <Users kind={kind} name={name} />
       {children}
     </ActionDialog>

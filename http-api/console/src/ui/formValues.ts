@@ -25,7 +25,7 @@ export function freeName(base: string, taken: readonly (string | undefined)[]): 
   return name
 }
 
-const READ_ONLY = ['name', 'version', 'digest', 'createdAt', 'warnings', 'source', 'shadowed', 'usage', 'unpricedModels']
+const READ_ONLY = ['name', 'version', 'digest', 'createdAt', 'warnings', 'source', 'shadowed', 'usage', 'unpricedModels', 'etag']
 
 /** Returns a stored resource without the fields that the gateway adds. A form saves on top of it, which keeps the fields that it does not show. */
 export const definitionOf = <T extends object>(stored: T | undefined): Partial<T> =>
@@ -43,7 +43,7 @@ export function json(text: string): unknown {
 
 export const splitList = (text: string) => text.split(/[\n,]/).map((part) => part.trim()).filter(Boolean)
 
-const ADDED = ['name', 'version', 'digest', 'createdAt', 'health']
+const ADDED = ['name', 'version', 'digest', 'createdAt', 'health', 'etag']
 
 /** Formats a resource as editable JSON, without the fields that the gateway adds. */
 export const editable = (kept: object) => formatExactJson(Object.fromEntries(Object.entries(kept).filter(([key]) => !ADDED.includes(key))), 2)

@@ -1,4 +1,5 @@
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import type { Schemas } from '../api/gateway'
+import { saveResource, type Seen } from '../api/save'
 import { BoundJson, BoundMultiPicker, BoundPicker, BoundSelect } from '../forms/boundInputs'
 import type { Draft } from '../forms/draft'
 import { ResourceDialog } from '../forms/ResourceDialog'
@@ -29,17 +30,14 @@ interface Props {
 /** Creates or edits an inbound webhook. */
 export function WebhookForm({ hook, prefix, done }: Props) {
   const paramsOf = (name: string) => ({ path: { name: name.startsWith(prefix) ? name : prefix + name } })
-  const load = async (name: string) =>
-    draftOf(await unwrap(gateway.GET('/v1/hooks/{name}', { params: paramsOf(name) })))
-  const save = (name: string, draft: Draft) =>
-    unwrap(gateway.PUT('/v1/hooks/{name}', { params: paramsOf(name), body: draft as Schemas['HookDefinition'] }))
+  const save = (name: string, draft: Draft, seen: Seen | undefined) =>
+    saveResource('/v1/hooks/{name}', { params: paramsOf(name), body: draft as Schemas['HookDefinition'] }, seen)
   return (
     <ResourceDialog
       noun="webhook"
-      name={hook?.name}
+      resource={hook}
       look={hook ? 'quiet' : 'plain'}
       initial={hook ? draftOf(hook) : { type: 'github' }}
-      load={load}
       save={save}
       done={done}
     >

@@ -1,8 +1,9 @@
 import { useSuspenseQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import type { Schemas } from '../api/gateway'
 import { wholeList } from '../api/lists'
 import { PREFIX } from '../api/prefix'
+import { deleteResource, type Seen } from '../api/save'
 import { ActionDialog } from '../forms/ActionDialog'
 import { CopyButton } from '../ui/CopyButton'
 import { Notice, SaveWarnings } from '../ui/Notice'
@@ -22,7 +23,7 @@ export function WebhookList({ team, mayWrite }: { team?: string; mayWrite: boole
   const { search, rows, more } = useLongList(all, 'Search webhooks', ({ name }) => name, ROWS_PER_PAGE)
   const actions = (hook: Schemas['Hook']) => {
     if (hook.source === 'file') return <span className="quiet">From the settings</span>
-    const remove = () => unwrap(gateway.DELETE('/v1/hooks/{name}', { params: { path: { name: hook.name } } }))
+    const remove = (seen: Seen) => deleteResource('/v1/hooks/{name}', { params: { path: { name: hook.name } } }, seen)
     return (
       mayWrite && (
         <>
@@ -32,7 +33,8 @@ export function WebhookList({ team, mayWrite }: { team?: string; mayWrite: boole
             title={`Delete ${hook.name}?`}
             act="Delete"
             stop
-            send={remove}
+            resource={hook}
+            send={(_, seen) => remove(seen)}
             done={() => setSaved(undefined)}
           >
             <p>New deliveries are then refused. Events that have already arrived still reach their workflows.</p>

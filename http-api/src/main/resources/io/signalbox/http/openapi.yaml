@@ -446,7 +446,7 @@ paths:
     get:
       operationId: listVersions
       summary: List the versions of a workflow
-      description: Lists every deployed version of one workflow.
+      description: Lists every deployed version of one workflow. The first page has the `ETag` of the latest version.
       tags: [workflows]
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses: {"200": {$ref: "#/components/responses/Workflows"}, default: {$ref: "#/components/responses/Problem"}}
@@ -1422,7 +1422,7 @@ paths:
       description: Lists the holds that protect runs from deletion.
       tags: [audit]
       responses:
-        "200": {description: The legal holds., content: {application/json: {schema: {type: object}}}}
+        "200": {description: The legal holds., content: {application/json: {schema: {type: object, properties: {etags: {$ref: "#/components/schemas/ETags"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/audit/unreadable:
     get:
@@ -5100,7 +5100,7 @@ components:
         text/html: {schema: {type: string}}
         application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}
   schemas:
-    ETags: {type: object, description: "The entity tag of each stored item, by its name or ID.", additionalProperties: {type: string}}
+    ETags: {type: object, description: "The entity tag of each stored item, by its name, ID or version.", additionalProperties: {type: string}}
     # Add schemas at the end. The Python SDK names nested types in order, so an earlier one would rename released types.
     ModelRequest:
       type: object
@@ -7623,7 +7623,7 @@ components:
     AgentVersionPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/AgentVersion"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/AgentVersion"}}, nextCursor: {type: string}, etags: {$ref: "#/components/schemas/ETags"}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     AgentDiff:
       type: object
       required: [name, from, to, changes]
