@@ -297,8 +297,13 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
       List<AgentVersion> items = found.stream().limit(limit).toList();
       var next = found.stream().skip(limit).findFirst().map(it -> it.resource().version());
       return ListResponses.page(
-          call, items, it -> it.resource().version(), AgentVersionRoutes::toJson, next, List.of())
-.withEtags(items, it -> it.resource().version(), it -> it.resource().etag());
+              call,
+              items,
+              it -> it.resource().version(),
+              AgentVersionRoutes::toJson,
+              next,
+              List.of())
+          .withEtags(items, it -> it.resource().version(), it -> it.resource().etag());
     }
 
     private ApiResponse get(ApiCall call) {
