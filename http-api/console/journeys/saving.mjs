@@ -36,7 +36,9 @@ export const savingJourneys = {
     await click(page, 'Enforce')
 
     await conflictOf(page).getByText(DENY.when).waitFor()
-    await conflictOf(page).getByText(/grace saved a change/i).waitFor()
+    await conflictOf(page)
+      .getByText(/grace saved a change/i)
+      .waitFor()
     await assertAccessibleAtBothWidths(page, 'conflict')
     await click(conflictOf(page), 'Cancel')
     await page.getByRole('alert').getByText('Nothing was saved').waitFor()

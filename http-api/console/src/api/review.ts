@@ -12,6 +12,7 @@ const DERIVED = `name etag version digest createdAt updatedAt warnings notice ow
 
 /** The resources whose response holds more than a request can change, or holds it elsewhere. */
 const DEFINITIONS: [RegExp, (stored: Fields) => unknown][] = [
+  [/^\/v1\/secrets\//, ({ origins, version }) => ({ origins, value: `Hidden, version ${String(version)}` })],
   [/\/draft$/, ({ definition }) => definition],
   [/^\/v1\/knowledge\//, ({ sources }) => sources],
   [/^\/v1\/problems\//, ({ state }) => ({ state })],

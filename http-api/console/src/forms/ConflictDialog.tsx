@@ -29,7 +29,7 @@ export default function ConflictDialog({ answer, ...conflict }: Conflict & { ans
         {current && (
           <p>
             {author ? formatPrincipal(author) : 'Somebody else'} saved a change{time && `, ${moment(time)}`}.
-            {changes.length === 0 && ' It changed nothing that can be shown here, such as the value of a secret.'}
+            {changes.length === 0 && ' It changed nothing that can be shown here.'}
           </p>
         )}
         {changes.map((change) => (
@@ -67,7 +67,9 @@ function describeChoice({ current, changes, deletes }: Conflict) {
 function useAuthor({ target, current }: Conflict): string | undefined {
   const mayRead = usePermissions()('admin:audit:read')
   const find = (page?: { items: { actor: string; detail?: Record<string, unknown> }[] }) =>
-    page?.items.find(({ detail }) => detail?.['new.version'] === current?.version)?.actor
+    page?.items.find(
+      ({ detail }) => (detail?.detail as Record<string, string> | undefined)?.['new.version'] === current?.version,
+    )?.actor
   const { data } = useQuery({
     ...read('/v1/audit', { query: { target, result: 'done', limit: 10 } }),
     enabled: mayRead && !!current?.version,
@@ -89,7 +91,7 @@ function ChangedField({ path, before, after, isList, isReplaced }: FieldChange) 
       ]
   return (
     <section className={css.item}>
-      <h3>
+      <h3 className={css.changedField}>
         {path.map(heading).join(', ')} {isReplaced && <StatusBadge small state="caution" word="You changed this too" />}
       </h3>
       <dl className={css.change}>

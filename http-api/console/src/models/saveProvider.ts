@@ -7,7 +7,7 @@ type Provider = Schemas['Provider']
 
 const MAX_SECRET_PREFIX = 50
 
-/** Saves a provider. A pasted API key is stored as a secret first, and a new secret is removed again if the provider is refused. */
+/** Saves a provider. A pasted API key is stored as a secret, and a new secret is removed again if the provider is refused. */
 export async function saveProvider(name: string, body: Provider, apiKey: string, stored?: Seen<Provider>): Promise<Provider> {
   // The gateway would store a provider that one in its settings hides.
   if (!stored) await requireNew('/v1/providers', 'provider', name)
@@ -16,11 +16,18 @@ export async function saveProvider(name: string, body: Provider, apiKey: string,
   // A key for another address gets its own secret, so that neither address ever receives the other's key.
   const replaced = stored && stored.kind === body.kind && stored.baseUrl === body.baseUrl ? await findOwnSecret(name, stored) : undefined
   const params = { path: { name: replaced?.name ?? await freeSecretName(name) } }
-  const secret = await saveResource('/v1/secrets/{name}', { params, body: { value: apiKey } }, replaced)
+  const putKey = () => saveResource('/v1/secrets/{name}', { params, body: { value: apiKey } }, replaced)
+  if (replaced) {
+    // The old key cannot be restored, so it is replaced only after the provider was accepted.
+    const saved = await put({ ...body, apiKeySecret: replaced.name })
+    await putKey()
+    return saved
+  }
+  const secret = await putKey()
   try {
     return await put({ ...body, apiKeySecret: params.path.name })
   } catch (error) {
-    if (!replaced) await deleteResource('/v1/secrets/{name}', { params }, asSeen(secret)).catch(() => undefined)
+    await deleteResource('/v1/secrets/{name}', { params }, asSeen(secret)).catch(() => undefined)
     throw error
   }
 }

@@ -12,13 +12,14 @@ export function DeleteWorkflow({ namespace, name }: { namespace: string; name: s
   // A draft that was never published has no versions.
   const stored = useQuery({ queryKey: ['versions', namespace, name, 'page'], queryFn: () => load('/v1/workflows/{namespace}/{name}', params).catch(nullIfAbsent) })
   async function remove(seen: Seen | null | undefined) {
-    if (seen === undefined) throw stored.error ?? new Error('The versions had not loaded yet. Cancel and try again.')
+    if (seen === undefined) throw new Error('The versions could not be loaded. Reload the page.')
     if (seen) await deleteResource('/v1/workflows/{namespace}/{name}', { params }, seen)
   }
   const leave = () => {
     saveDraft(namespace, name, null)
     return navigate({ to: '/workflows' })
   }
+  if (stored.isPending) return null
   return (
     <DeleteDialog kind="workflow" name={`${namespace}/${name}`} resource={stored.data} remove={remove} done={leave}>
       <p>All its versions and your draft are deleted, and its trigger stops. A version with an active run cannot be deleted.</p>

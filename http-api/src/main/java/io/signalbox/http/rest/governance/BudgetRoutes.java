@@ -149,7 +149,7 @@ record BudgetRoutes(ModuleClients modules, ModelDirectory directory, InstantSour
         ListResponses.resources(call, stored.items(), BudgetKind::storedToJson, cursor);
     page.forEach(
         it -> ((ArrayNode) response.body().orElseThrow().path("items")).add(toJson(it, List.of())));
-    return response;
+    return response.withEtags(stored.items(), CatalogResource::name, CatalogResource::etag);
   }
 
   private static Stream<Budget> byName(ModelCallRules rules, String after) {
@@ -184,7 +184,8 @@ record BudgetRoutes(ModuleClients modules, ModelDirectory directory, InstantSour
           Blocking.await(resources().find(call, ResourceNames.validOrNotFound("budget", name)));
       ObjectNode json = BudgetKind.storedToJson(stored);
       return ApiResponse.ok(
-          Blocking.await(withUsage(call.tenant(), json, BudgetKind.toBudget(stored), viewers)));
+              Blocking.await(withUsage(call.tenant(), json, BudgetKind.toBudget(stored), viewers)))
+          .withEtag(stored.etag());
     }
     var visible = cached.filter(it -> viewers.stream().allMatch(viewer -> viewer.sees(it)));
     Budget budget =
