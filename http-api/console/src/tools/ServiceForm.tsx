@@ -2,7 +2,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useNavigate } from '@tanstack/react-router'
 import { useState, type ReactNode } from 'react'
 import type { Schemas } from '../api/gateway'
-import { saveResource, useSeen } from '../api/save'
+import { asSeen, saveResource, useSeen, type Seen } from '../api/save'
 import { CheckInput, TextInput } from '../forms/inputs'
 import { Button, ButtonLink } from '../ui/Button'
 import { parseName } from '../ui/formValues'
@@ -38,6 +38,8 @@ const suggestName = (title: string): string => title.toLowerCase().match(/[a-z0-
 /** Chooses the operations of a previewed document, and saves the service with exactly that document. */
 export function ServiceForm({ stored: shown, preview, source, scheme, children }: ServiceFormProps) {
   const stored = useSeen(shown)
+  // The form stays open after a save with warnings.
+  const [lastSaved, setLastSaved] = useState<Seen<Service>>()
   const go = useNavigate()
   const cache = useQueryClient()
   const storedApprovers = (id: string): string[] => stored?.tools?.[id]?.approvers ?? []
@@ -88,9 +90,10 @@ export function ServiceForm({ stored: shown, preview, source, scheme, children }
         operations: chosenIds, tools: withTrust(overrides(), chosenIds, trusted), ...access,
         ...(user ? { authentication: { user } } : form.secret !== '' && { secret: form.secret, ...scheme }),
       }
-      return saveResource('/v1/openapi-services/{name}', { params: { path: { name } }, body }, stored)
+      return saveResource('/v1/openapi-services/{name}', { params: { path: { name } }, body }, lastSaved?.name === name ? lastSaved : stored)
     },
     async onSuccess(saved) {
+      setLastSaved(asSeen(saved))
       await cache.invalidateQueries()
       if (!(saved as { warnings?: unknown[] }).warnings?.length) await go({ to: '/tools' })
     },
