@@ -12,6 +12,8 @@ import java.util.stream.Stream;
  *
  * <p>Messages and journal rows carry a code as its {@link #id()}, so that a node can read a code
  * that a newer node has added. The page docs/reference/errors.md is generated from this type.
+ *
+ * <p>This file is longer than 600 lines because it is the one list of all codes.
  */
 public enum ErrorCode {
   MALFORMED_REQUEST(

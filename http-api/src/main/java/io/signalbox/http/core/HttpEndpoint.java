@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 
 import io.signalbox.http.core.ApiResponse.JsonResponse;
 import io.signalbox.protocol.access.Principal;
-import io.signalbox.protocol.catalog.Precondition;
+import io.signalbox.protocol.precondition.Precondition;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.trace.Traces;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.signalbox.protocol.access;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.signalbox.protocol.catalog.Precondition;
+import io.signalbox.protocol.precondition.Precondition;
 import java.util.Optional;
 
 /**

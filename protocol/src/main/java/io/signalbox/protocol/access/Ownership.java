@@ -1,7 +1,7 @@
 package io.signalbox.protocol.access;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import io.signalbox.protocol.catalog.Precondition;
+import io.signalbox.protocol.precondition.Precondition;
 import java.util.Optional;
 
 /**

@@ -1,7 +1,7 @@
 package io.signalbox.protocol.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.catalog.Precondition;
+import io.signalbox.protocol.precondition.Precondition;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.precondition.Precondition;
 import java.time.Instant;
 
 /**

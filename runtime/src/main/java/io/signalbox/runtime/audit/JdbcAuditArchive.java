@@ -10,7 +10,7 @@ import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.audit.CallRetention;
 import io.signalbox.protocol.audit.DeletionRequest;
 import io.signalbox.protocol.audit.ErasureRequest;
-import io.signalbox.protocol.catalog.Precondition;
+import io.signalbox.protocol.precondition.Precondition;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.audit.ChainVerifier.Violation;
 import io.signalbox.runtime.encryption.ContentKeyStore;

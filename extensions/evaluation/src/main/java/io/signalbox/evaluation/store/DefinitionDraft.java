@@ -1,7 +1,7 @@
 package io.signalbox.evaluation.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.catalog.Precondition;
+import io.signalbox.protocol.precondition.Precondition;
 import java.time.Instant;
 import java.util.Optional;
 

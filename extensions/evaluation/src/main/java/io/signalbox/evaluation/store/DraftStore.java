@@ -2,7 +2,7 @@ package io.signalbox.evaluation.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RefusalException;
-import io.signalbox.protocol.catalog.Precondition;
+import io.signalbox.protocol.precondition.Precondition;
 import io.signalbox.runtime.catalog.publication.CandidateDefinition;
 import io.signalbox.runtime.catalog.publication.DefinitionKey;
 import io.signalbox.runtime.catalog.publication.DefinitionMembers;

@@ -24,7 +24,7 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.audit.CallRetention;
 import io.signalbox.protocol.audit.ErasureRequest;
-import io.signalbox.protocol.catalog.Precondition;
+import io.signalbox.protocol.precondition.Precondition;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.text.credential.CredentialMasker;

@@ -9,7 +9,7 @@ import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.core.Urgency;
 import io.signalbox.http.runs.ModuleClients;
-import io.signalbox.protocol.catalog.Precondition;
+import io.signalbox.protocol.precondition.Precondition;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.view.Views;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.signalbox.protocol.catalog;
+package io.signalbox.protocol.precondition;
 
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
