@@ -1,6 +1,7 @@
 package io.signalbox.protocol.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.precondition.Precondition;
 import java.time.Instant;
 
 /**
@@ -21,6 +22,11 @@ public record CatalogResource(
     JsonNode body,
     String source,
     Instant createdAt) {
+  /** Returns the entity tag of this version. A kind that has no versions has only its digest. */
+  public String etag() {
+    return version.isEmpty() ? Precondition.tagOf(digest) : Precondition.tagOf(version, createdAt);
+  }
+
   public CatalogResource withBody(JsonNode other) {
     return new CatalogResource(kind, namespace, name, version, digest, other, source, createdAt);
   }
