@@ -71,6 +71,11 @@ final class ProblemsCommand extends PageCommand {
     if (problem.has("error")) {
       out.printFields(problem, "error     {error/text}");
     }
+    if (problem.has("lostCache")) {
+      out.printFields(
+          problem.path("lostCache"),
+          "cause     lost cache hits, from {usualPercent} to {currentPercent} percent of the input");
+    }
     if (problem.path("customerCount").asLong() > 0) {
       out.printFields(problem, "customers {customerCount:count}");
     }

@@ -115,6 +115,11 @@ class ProblemsJourney {
           .as("%s", why)
           .filteredOn(it -> it.matches("(agent|policy) .*"))
           .hasSize(page.has("suspect") ? 1 : 0);
+      assertThat(page.path("lostCache").toString())
+          .isEqualTo(
+              page.path("kind").asText().equals("cost")
+                  ? "{\"usualPercent\":83,\"currentPercent\":0}"
+                  : "");
       if (page.at("/subject/name").asText().equals("researcher")) {
         assertThat(why.path("state").asText()).isEqualTo("failed");
         assertThat(why.at("/causes/0/why").asText()).startsWith("search");

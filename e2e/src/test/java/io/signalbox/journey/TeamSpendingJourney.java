@@ -107,6 +107,84 @@ class TeamSpendingJourney {
   }
 
   @Test
+  void aLeadSplitsOnlyTheTeamsUsageByHourAndFindsTheCallsThatMissedTheCache() throws Exception {
+    MODEL.on(
+        "/caching",
+        it -> {
+          String usage =
+              "{prompt_tokens: %d, completion_tokens: 1, prompt_tokens_details: {cached_tokens: %d}}"
+                  .formatted(
+                      it.body().contains("brief") ? 100 : 2000,
+                      it.body().contains("warm") ? 1800 : 0);
+          String choice =
+              "{index: 0, finish_reason: stop, message: {role: assistant, content: ok}}";
+          String reply = "{id: a, model: m, choices: [%s], usage: %s}".formatted(choice, usage);
+          return RecordingService.Said.json(200, Client.yaml(reply).toString());
+        });
+    admin
+        .put(
+            "/v1/providers/caching", "{kind: openai, baseUrl: '%s/caching'}".formatted(MODEL.url()))
+        .expect(201);
+    team("hourly", "leads: ['user:hedy'], models: ['caching/*']");
+    Client app = admin.keyFor("service:hourly/app", "");
+    String request = "{model: caching/m, messages: [{role: user, content: %s}]}";
+    for (String text : List.of("warm", "cold", "brief")) {
+      app.post("/v1/chat/completions", request.formatted(text)).expect(200);
+    }
+    admin.post("/v1/chat/completions", request.formatted("cold")).expect(200);
+
+    Client lead = admin.keyFor("user:hedy", "");
+    JsonNode hours =
+        Eventually.get(
+            "the team's calls are reported",
+            () -> lead.get("/v1/usage?by=hour,agent").expect(200).json().path("items"),
+            it -> it.findValues("inputTokens").stream().mapToInt(JsonNode::asInt).sum() == 4100);
+    assertThat(hours.findValuesAsText("hour")).allMatch(it -> it.matches(".{10}T\\d\\d:00:00Z"));
+    assertThat(hours.findValuesAsText("cachedInputTokens")).contains("1800");
+    String day = hours.at("/0/hour").asText().substring(0, 10);
+    assertThat(lead.get("/v1/usage?by=hour&format=csv").expect(200).response().body())
+        .contains(day + "," + day);
+    lead.get("/v1/usage?by=hour&from=2026-01-01&to=2026-01-07").expect(200);
+    lead.get("/v1/usage?by=hour&from=2026-01-01&to=2026-01-08").problem(422);
+
+    String missed = "/v1/model-calls?model=caching/m&cache=missed";
+    Eventually.get(
+        "both cold calls are listed",
+        () -> admin.get(missed).expect(200).json().path("items"),
+        it -> it.size() == 2);
+    assertThat(lead.get(missed).expect(200).json().path("items").findValuesAsText("caller"))
+        .containsExactly("service:hourly/app");
+    lead.get("/v1/model-calls?cache=hit").problem(422);
+  }
+
+  @Test
+  void aRouteFallsBackFromAModelThatItsProviderRefusesAsUnknown() throws Exception {
+    String error = "{\"message\": \"The provided model identifier is invalid.\"}";
+    MODEL.on("/retired", _ -> RecordingService.Said.json(400, error));
+    admin
+        .put(
+            "/v1/providers/retired", "{kind: openai, baseUrl: '%s/retired'}".formatted(MODEL.url()))
+        .expect(201);
+    admin
+        .put("/v1/model-routes/aged", "{models: [{model: retired/m}, {model: openai/gpt-5-mini}]}")
+        .expect(201);
+    String request = "{model: %s, messages: [{role: user, content: a}]}";
+    admin.post("/v1/chat/completions", request.formatted("aged")).expect(200);
+
+    admin.put("/v1/agents/aged", "{model: retired/m}").expect(201);
+    admin.post("/v1/agents/aged/sessions/a/messages", "{content: Hello}");
+    JsonNode calls =
+        Eventually.get(
+            "the agent's call is listed",
+            () -> admin.get("/v1/model-calls?agent=aged").json().path("items"),
+            it -> !it.isEmpty());
+    assertThat(
+            admin.get("/v1/runs/" + calls.at("/0/run").asText() + "/diagnosis").json().toString())
+        .contains("has probably retired it")
+        .doesNotContain("shorten");
+  }
+
+  @Test
   void noPublisherApprovesWhatTheirEventLeadsTo() throws Exception {
     new CausingPersonScenarios(admin, "publishing").publishersCannotApprove();
   }

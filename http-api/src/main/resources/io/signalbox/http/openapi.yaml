@@ -1012,7 +1012,7 @@ paths:
         of which the caller may see nothing is refused with 403. `tag:NAME=VALUE` filters by a tag. An unknown or repeated parameter is refused.
       tags: [usage]
       parameters:
-        - {name: by, in: query, description: "A comma-separated list of `team`, `person`, `key`, `endUser`, `model`, `day`, `month`, `provider`, `thread`, `agent`, `namespace` and `tag:NAME`.", schema: {type: string, default: "key,model,day"}}
+        - {name: by, in: query, description: "A comma-separated list of `team`, `person`, `key`, `endUser`, `model`, `hour`, `day`, `month`, `provider`, `thread`, `agent`, `namespace` and `tag:NAME`. A report by hour covers at most 7 days, and only the calls that are still in the call log.", schema: {type: string, default: "key,model,day"}}
         - {$ref: "#/components/parameters/CallTeam"}
         - {$ref: "#/components/parameters/CallPerson"}
         - {$ref: "#/components/parameters/CallCaller"}
@@ -1024,7 +1024,7 @@ paths:
         - {$ref: "#/components/parameters/CallNamespace"}
         - {$ref: "#/components/parameters/CallThread"}
         - {$ref: "#/components/parameters/CallMonth"}
-        - {name: from, in: query, description: "The first day, as a date or a time within it. The default period has 30 days, or 13 calendar months if it is grouped by month.", schema: {type: string, examples: ["2026-01-01"]}}
+        - {name: from, in: query, description: "The first day, as a date or a time within it. The default period has 30 days. It has 13 calendar months if it is grouped by month, and 2 days if by hour.", schema: {type: string, examples: ["2026-01-01"]}}
         - {name: to, in: query, description: "The last day as a date, or the time at which the period ends. The default is today.", schema: {type: string, examples: ["2026-01-31"]}}
         - {name: format, in: query, description: "`Accept: text/csv` also selects CSV.", schema: {enum: [json, csv]}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 10000}}
@@ -1067,6 +1067,7 @@ paths:
         - {$ref: "#/components/parameters/CallProvider"}
         - {$ref: "#/components/parameters/CallAgent"}
         - {$ref: "#/components/parameters/CallNamespace"}
+        - {name: cache, in: query, description: "Returns only calls with at least 1,024 input tokens, of which less than half came from the provider's prompt cache.", schema: {enum: [missed]}}
         - {$ref: "#/components/parameters/CallThread"}
         - {$ref: "#/components/parameters/CallMonth"}
         - {name: run, in: query, schema: {type: string}}
@@ -5282,6 +5283,7 @@ components:
         month: {type: string, examples: ["2026-01"]}
         model: {type: string}
         day: {type: string, format: date}
+        hour: {type: string, format: date-time, description: The start of the hour.}
         provider: {type: [string, "null"]}
         thread: {type: [string, "null"]}
         agent: {type: [string, "null"]}
@@ -8277,6 +8279,11 @@ components:
               type: array
               description: The suspect change. Absent if the caller may not read the resource.
               items: {type: object, required: [pointer], properties: {pointer: {type: string}, from: {}, to: {}}}
+            lostCache:
+              type: object
+              description: Present if calls cost more mainly because they no longer hit the provider's prompt cache. It has the cached share of their input.
+              required: [usualPercent, currentPercent]
+              properties: {usualPercent: {type: integer}, currentPercent: {type: integer}}
             failedRun: {type: string}
             goodRun: {type: string}
             customers: {$ref: "#/components/schemas/ProblemCustomers"}

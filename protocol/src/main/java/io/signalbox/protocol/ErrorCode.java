@@ -147,8 +147,8 @@ public enum ErrorCode {
       "Check the job name. The first call creates a job."),
   MODEL_NOT_FOUND(
       Category.MISSING,
-      "The model, its provider or the model route does not exist.",
-      "Name a configured route, or write `provider/model`."),
+      "The model, its provider or the model route does not exist, or the provider has retired the model.",
+      "Choose a configured route, or a model that its provider still offers. If this model worked before, the provider has probably retired it, and a retry with it fails again."),
   PREVIOUS_RESPONSE_NOT_FOUND(
       Category.MISSING,
       "The earlier response that the request refers to does not exist for this caller.",

@@ -41,16 +41,20 @@ public final class CallsCommand extends PageCommand {
   @Option(names = "--failed", description = "Only the calls that failed.")
   private boolean failed;
 
+  @Option(
+      names = "--cache-missed",
+      description = "Only the calls that read less than half of a long prompt from the cache.")
+  private boolean cacheMissed;
+
   @Override
   protected int execute(GatewayClient client) throws CliException {
-    Optional<String> onlyFailed = Optional.of("true").filter(_ -> failed);
-    QueryString query = filters.toQuery().with("failed", onlyFailed);
+    QueryString query =
+        filters
+            .toQuery()
+            .with("failed", Optional.of("true").filter(_ -> failed))
+            .with("cache", Optional.of("missed").filter(_ -> cacheMissed));
     if (id.isPresent()) {
-      QueryString selection =
-          filters
-              .toQuery()
-              .with("id", id.filter(it -> !it.equals("last")))
-              .with("failed", onlyFailed);
+      QueryString selection = query.with("id", id.filter(it -> !it.equals("last")));
       String path = "/v1/model-calls" + selection.with("limit", Optional.of("1")).text();
       JsonNode call = client.get(path).path("items").path(0);
       // The word is the verb, unless a run has it as its ID.

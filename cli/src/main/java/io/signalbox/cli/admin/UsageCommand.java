@@ -30,7 +30,7 @@ public final class UsageCommand extends ServerCommand {
       split = ",",
       paramLabel = "GROUP",
       description =
-          "Any of day, month, team, person, key, endUser, model, provider, agent, namespace, thread and tag:NAME (default day,key,model).")
+          "Any of hour, day, month, team, person, key, endUser, model, provider, agent, namespace, thread and tag:NAME (default day,key,model).")
   private List<String> by = List.of();
 
   @CommandLine.Mixin private CallFilterOptions filters = new CallFilterOptions();
@@ -87,6 +87,10 @@ public final class UsageCommand extends ServerCommand {
     }
     table.print(out);
     out.println(AnsiStyle.BOLD.apply("Total: " + DisplayFormat.dollars(sum(rows, "costMicros"))));
+    long cached = sum(rows, "cachedInputTokens");
+    if (cached > 0) {
+      out.println("Input read from the cache: " + 100 * cached / sum(rows, "inputTokens") + "%");
+    }
     long estimated = sum(rows, "estimatedCalls");
     if (estimated > 0) {
       out.println(

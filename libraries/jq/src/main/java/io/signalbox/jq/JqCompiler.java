@@ -246,8 +246,9 @@ final class JqCompiler {
             "function " + key + " is not allowed: a replay could get a different result");
       }
       usesNow |= key.equals("now/0");
+      String hint = arguments.isEmpty() ? "; to read a field, write ." + it.name() : "";
       return JqBuiltins.compileCall(it.name(), arguments, scope.depth())
-          .orElseThrow(() -> new CompileException("there is no function " + key));
+          .orElseThrow(() -> new CompileException("there is no function " + key + hint));
     }
     int distance = scope.depth() - callee.depth();
     JqFunction compiled = callee.function();

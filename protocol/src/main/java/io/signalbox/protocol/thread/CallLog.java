@@ -100,6 +100,12 @@ public interface CallLog {
      */
     public static final String THREAD_NAME = "name";
 
+    /**
+     * The key whose only value, {@code missed}, selects the calls that read less than half of a
+     * long prompt from the provider's cache. It applies only to lists of calls.
+     */
+    public static final String CACHE = "cache";
+
     public CallFilter {
       values = Map.copyOf(values);
     }

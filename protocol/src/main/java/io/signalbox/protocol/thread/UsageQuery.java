@@ -28,7 +28,11 @@ public record UsageQuery(
           "namespace",
           "month",
           "person",
-          "endUser");
+          "endUser",
+          "hour");
+
+  /** Totals by hour are added up from single calls, so their period is short. */
+  public static final int MAX_HOURLY_DAYS = 7;
 
   /** The dimensions by which calls, threads and totals can be selected, besides tags. */
   public static final List<String> FILTERS =
@@ -73,6 +77,11 @@ public record UsageQuery(
       throw RefusalException.invalid(
           "The period ends on %s, before it begins on %s. Correct from or to."
               .formatted(lastDay, firstDay));
+    }
+    if (by.contains("hour") && !lastDay.isBefore(firstDay.plusDays(MAX_HOURLY_DAYS))) {
+      throw RefusalException.invalid(
+          "Usage by hour covers at most %d days, and the period from %s to %s is longer. Shorten it, or group by day."
+              .formatted(MAX_HOURLY_DAYS, firstDay, lastDay));
     }
   }
 

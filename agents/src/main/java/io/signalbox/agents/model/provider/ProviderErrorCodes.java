@@ -2,6 +2,7 @@ package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.http.RetryAfterHeader;
+import io.signalbox.protocol.ErrorCode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -11,6 +12,24 @@ import java.util.regex.Pattern;
 /** Finds the code of a provider's error in OpenAI's terms. All methods are pure. */
 final class ProviderErrorCodes {
   static final String NO_CREDIT = "insufficient_quota";
+
+  /** Azure's codes for a missing or retired deployment, and Groq's for a retired model. */
+  private static final Set<String> MISSING_MODEL_CODES =
+      Set.of(
+          ErrorCode.MODEL_NOT_FOUND.id(),
+          "DeploymentNotFound",
+          "ModelDeprecated",
+          "model_decommissioned");
+
+  /**
+   * How Anthropic, Gemini, Vertex AI and Bedrock begin such an error, for which they have no code.
+   * Only the beginning counts, because the rest of a message may quote the request.
+   */
+  private static final Pattern MISSING_MODEL =
+      Pattern.compile(
+          "(?i)models/\\S+ is not found|this model \\S+ is no longer available|publisher model \\S+ (was )?not found"
+              + "|this model version has reached the end of its life|the provided model identifier is invalid"
+              + "|access denied\\. this model is marked by provider as legacy");
 
   private static final Pattern CODE = Pattern.compile("[a-z][a-z0-9_]{2,63}");
 
@@ -44,6 +63,9 @@ final class ProviderErrorCodes {
     if (CODE.matcher(own).matches() && !GENERAL_CODES.contains(own)) {
       return Optional.of(own);
     }
+    if (lacksModel(status, error)) {
+      return Optional.of(ErrorCode.MODEL_NOT_FOUND.id());
+    }
     String words = error.path("type").asText() + " " + message;
     if (status == 402 || OUT_OF_CREDIT.matcher(words).find()) {
       return Optional.of(NO_CREDIT);
@@ -52,6 +74,16 @@ final class ProviderErrorCodes {
       return Optional.of("context_length_exceeded");
     }
     return FILTERED.matcher(words).find() ? Optional.of("content_filter") : Optional.empty();
+  }
+
+  /** Returns whether the provider says that it does not have the model, or no longer has it. */
+  static boolean lacksModel(int status, JsonNode error) {
+    String message = error.path("message").asText();
+    // In another error than a 404, Anthropic's "model:" introduces a malformed field.
+    return Set.of(400, 404, 410).contains(status)
+        && (MISSING_MODEL_CODES.contains(error.path("code").asText())
+            || MISSING_MODEL.matcher(message).lookingAt()
+            || (status == 404 && message.startsWith("model:")));
   }
 
   /** Returns whether one request is larger than a whole rate limit, so that no waiting helps. */

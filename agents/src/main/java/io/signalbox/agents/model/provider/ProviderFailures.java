@@ -85,7 +85,9 @@ record ProviderFailures(String provider, Map<String, String> requestHeaders, Set
             ? failure.withCode(ErrorCode.PROVIDER_QUOTA_EXHAUSTED)
             : ProviderErrorCodes.exceedsWholeRate(failure.status(), failure.detail())
                 ? failure.withCode(ErrorCode.REQUEST_TOO_LARGE)
-                : failure,
+                : ProviderErrorCodes.lacksModel(failure.status(), error)
+                    ? failure.withCode(ErrorCode.MODEL_NOT_FOUND)
+                    : failure,
         Optional.of(new ProviderFailure(api, general.status(), code, param, kept)),
         tokens);
   }

@@ -1,6 +1,5 @@
 package io.signalbox.agents.model.routing;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.model.provider.ProviderResult;
 import io.signalbox.agents.resilience.CircuitBreaker;
 import io.signalbox.protocol.ErrorCode;
@@ -12,7 +11,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -95,16 +93,10 @@ final class ModelCircuitBreaker {
         && !failure.wroteMalformedCall();
   }
 
-  /**
-   * OpenAI and Azure have codes for a missing model, and Anthropic begins with the field's name.
-   */
-  private static boolean lacksModel(ProviderResult.Failed<?> failed) {
-    Predicate<JsonNode> namesModel =
-        it ->
-            Set.of("model_not_found", "DeploymentNotFound").contains(it.path("code").asText())
-                || it.path("message").asText().startsWith("model:");
-    Optional<JsonNode> body = failed.details().flatMap(ProviderFailure::body);
-    return failed.status() == 404
-        && body.map(it -> it.path("error")).filter(namesModel).isPresent();
+  /** Every 404 has the gateway's code for a missing model, so the provider's own code decides. */
+  static boolean lacksModel(ProviderResult.Failed<?> failed) {
+    Optional<String> code = failed.details().flatMap(ProviderFailure::code);
+    return failed.failure().errorCode() == ErrorCode.MODEL_NOT_FOUND
+        && (failed.status() != 404 || code.equals(Optional.of(ErrorCode.MODEL_NOT_FOUND.id())));
   }
 }

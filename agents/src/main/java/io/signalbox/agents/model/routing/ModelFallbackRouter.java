@@ -260,6 +260,7 @@ public final class ModelFallbackRouter {
         || lacksState
         || (REQUEST_ERRORS.contains(failed.status())
             && failed.details().isPresent()
+            && !ModelCircuitBreaker.lacksModel(failed)
             && failed.failure().errorCode() != ErrorCode.PROVIDER_QUOTA_EXHAUSTED);
   }
 

@@ -2,6 +2,7 @@ package io.signalbox.agents.model.provider;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
 import java.time.Duration;
@@ -48,6 +49,30 @@ class ProviderFailuresTest {
   void theCodeIsTheProvidersOwnOrDerivedFromItsError(
       int status, String body, @Nullable String code) {
     assertThat(failure(status, body).providerCode()).isEqualTo(Optional.ofNullable(code));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          true  | 404 | {'error':{'message':'The model `m` has been deprecated.','code':'model_not_found'}}
+          true  | 404 | {'type':'error','error':{'type':'not_found_error','message':'model: claude-2.1'}}
+          true  | 404 | [{'error':{'code':404,'message':'models/gemini-pro is not found for API version v1beta'}}]
+          true  | 404 | {'error':{'code':404,'message':'This model models/g is no longer available.'}}
+          true  | 404 | {'error':{'code':'DeploymentNotFound','message':'It does not exist.'}}
+          true  | 410 | {'error':{'code':'ModelDeprecated','message':'It is no longer available for use.'}}
+          true  | 404 | {'message':'This model version has reached the end of its life.'}
+          true  | 400 | {'message':'The provided model identifier is invalid.'}
+          false | 400 | {'error':{'message':'model: Field required'}}
+          false | 400 | {'message':'Unknown role: The provided model identifier is invalid.'}
+          false | 410 | {'error':{'message':'The file has expired.'}}
+          """)
+  void eachProvidersWordsForARetiredModelGetOneCode(boolean isRetired, int status, String body) {
+    ProviderCallException failure = failure(status, body);
+    assertThat(failure.failure().errorCode() == ErrorCode.MODEL_NOT_FOUND).isEqualTo(isRetired);
+    assertThat(failure.providerCode().equals(Optional.of("model_not_found"))).isEqualTo(isRetired);
   }
 
   @Test

@@ -27,7 +27,7 @@ public record SuspectFinder(Connection connection, String tenant) {
 
   private static final String RELEASE = "release";
 
-  private static final List<String> RULES = List.of("policy", "guardrail", "budget", "freeze");
+  static final List<String> RULES = List.of("policy", "guardrail", "budget", "freeze");
 
   /**
    * Follows models to their routes and providers, tools to their servers, and all of those to their
@@ -95,7 +95,7 @@ public record SuspectFinder(Connection connection, String tenant) {
     var ranked = new TreeMap<Symptom.Influence, List<Change>>();
     for (Change change : findChanges(used, after, firstFailure)) {
       findBodies(change)
-          .map(it -> symptom.judge(it, RULES.contains(change.kind())))
+          .map(it -> symptom.judge(it, change.kind()))
           .filter(it -> it != Symptom.Influence.NONE)
           .ifPresent(it -> ranked.computeIfAbsent(it, _ -> new ArrayList<>()).add(change));
     }

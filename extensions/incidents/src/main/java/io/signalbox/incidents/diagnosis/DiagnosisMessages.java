@@ -79,6 +79,9 @@ final class DiagnosisMessages {
                   "Run `signalbox runs why " + run + "` to see why the child run failed." + retry)
           .orElseGet(code::remedy);
     }
+    if (code == ErrorCode.MODEL_NOT_FOUND) {
+      return code.remedy();
+    }
     if (kind != Kind.TOOL_ERROR && kind != Kind.LIMIT) {
       return canRetry ? remedy(kind) : code.remedy();
     }

@@ -232,6 +232,9 @@ public record Problem(
                 "Affected calls at its start: %d of %d."
                     .formatted(onset.affected(), onset.calls()));
     var suspects = evidence.suspects().stream().map(SuspectFinder.Change::describe).toList();
+    if (suspects.isEmpty() && reason.code().equals(ErrorCode.MODEL_NOT_FOUND.id())) {
+      return extent + " " + ErrorCode.MODEL_NOT_FOUND.remedy();
+    }
     return suspects.isEmpty()
         ? extent + " Nothing changed in the gateway for these runs."
         : extent + " It began after " + String.join(" and ", suspects) + ".";

@@ -2,6 +2,7 @@ package io.signalbox.incidents.problem;
 
 import com.google.common.collect.Comparators;
 import io.signalbox.incidents.activity.CallSeries;
+import io.signalbox.incidents.activity.ProblemKind;
 import io.signalbox.incidents.activity.SuspectFinder;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
@@ -9,6 +10,7 @@ import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
 import io.signalbox.runtime.view.OwnerColumns;
@@ -208,6 +210,35 @@ public record ProblemQuery(Connection connection, Principal caller) {
         """;
     return findReadable(
         query(sql, row -> row.getString("run"), problem.id(), problem.since(), problem.id()));
+  }
+
+  /** Compares the calls of a cost problem's first runs with those of the good runs before it. */
+  Optional<CacheLoss> findCacheLoss(Problem problem) throws SQLException {
+    if (problem.reason().kind() != ProblemKind.COST) {
+      return Optional.empty();
+    }
+    String first = "select run from occurrence where problem = ? and at >= ? order by at limit 50";
+    var affected = query(first, row -> row.getString("run"), problem.id(), problem.since());
+    var usual = findAverageCall(problem, problem.evidence().goodRuns(), problem.since());
+    var current = findAverageCall(problem, affected, problem.lastAt());
+    return usual.flatMap(before -> current.flatMap(it -> CacheLoss.between(before, it)));
+  }
+
+  private Optional<CacheLoss.Tokens> findAverageCall(
+      Problem problem, List<String> runs, Instant until) throws SQLException {
+    String sql =
+        """
+        select avg(input_tokens) as input, avg(cached_tokens) as cached, avg(output_tokens) as output
+        from unnest(cast(? as text[])) w (id) join model_call c on c.run = w.id
+        where c.tenant || '' = ? and status = 200 and started_at <= ?
+          and ? in ('', 'model:' || requested_model) and ? in ('', coalesce(agent, ''))
+        having sum(input_tokens) > 0
+        """;
+    ResourceId subject = problem.subject();
+    String agent = subject.kind().equals("agent") ? subject.name() : "";
+    String target = problem.series().target();
+    return read(CacheLoss.Tokens.class, sql, runs, caller.tenant(), until, target, agent).stream()
+        .findFirst();
   }
 
   /** Returns the first of the runs whose content the caller may read. */

@@ -72,6 +72,7 @@ public final class ProblemRoutes {
       @JsonUnwrapped Problem problem,
       ProblemQuery.Chart chart,
       Optional<List<JsonDifference>> diff,
+      Optional<CacheLoss> lostCache,
       Optional<String> failedRun,
       Optional<String> goodRun,
       ProblemQuery.Customers customers) {}
@@ -164,6 +165,7 @@ public final class ProblemRoutes {
         problem,
         query.chart(problem, NodeClock.now()),
         problem.suspect().isPresent() ? diff(query, problem.suspect().get()) : Optional.empty(),
+        query.findCacheLoss(problem),
         query.findFailedRun(problem),
         query.findReadable(problem.evidence().goodRuns()),
         query.customers(problem, SHOWN_CUSTOMERS));

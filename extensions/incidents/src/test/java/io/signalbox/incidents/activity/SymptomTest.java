@@ -27,7 +27,26 @@ class SymptomTest {
       ProblemKind kind, String code, String fields, boolean isRule, Symptom.Influence expected) {
     var symptom = new Symptom(new CallSeries("t", "", "agent:a", "tool:b"), kind, code);
     var edit = new SuspectFinder.Bodies(body(fields, "old"), body(fields, "new"));
-    assertThat(symptom.judge(edit, isRule)).isEqualTo(expected);
+    assertThat(symptom.judge(edit, isRule ? "policy" : "tool")).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "model_not_found, agent, /instructions /tools, NONE",
+    "model_not_found, agent, /instructions /model, BEHAVIOUR",
+    "model_not_found, agent, /fallbacks, BEHAVIOUR",
+    "model_not_found, workflow, /do/ask/with/prompt, NONE",
+    "model_not_found, workflow, /do/ask/with/agent, BEHAVIOUR",
+    "model_not_found, provider, /baseUrl, BEHAVIOUR",
+    "authentication_failed, agent, /instructions, NONE",
+    "model_failed, agent, /instructions, BEHAVIOUR"
+  })
+  void onlyAnotherChoiceOfModelsExplainsAModelThatCannotBeReached(
+      String code, String resourceKind, String fields, Symptom.Influence expected) {
+    var series = new CallSeries("t", "", "agent:a", "model:p/m");
+    var edit = new SuspectFinder.Bodies(body(fields, "old"), body(fields, "new"));
+    assertThat(new Symptom(series, ProblemKind.FAILURE, code).judge(edit, resourceKind))
+        .isEqualTo(expected);
   }
 
   private static ObjectNode body(String fields, String value) {

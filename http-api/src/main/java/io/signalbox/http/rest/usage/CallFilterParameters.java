@@ -27,7 +27,10 @@ record CallFilterParameters(ApiCall call) {
   private static final Instant LATEST = Instant.parse("9999-12-31T00:00:00Z");
 
   CallLog.CallFilter forCalls() {
-    return filter(values("run", "status", "id", "failed"));
+    String cache = CallLog.CallFilter.CACHE;
+    Map<String, String> values = values("run", "status", "id", "failed", cache);
+    QueryParameters.choice(call, cache, List.of("missed")).ifPresent(it -> values.put(cache, it));
+    return filter(values);
   }
 
   CallLog.CallFilter forThreads() {

@@ -28,7 +28,10 @@ public final class UsageCsv {
     StringBuilder csv = new StringBuilder(line(Stream.concat(columns.stream(), extraColumns)));
     for (ObjectNode item : items) {
       String dollars = new BigDecimal(item.path("costMicros").bigIntegerValue(), 6).toPlainString();
-      String prefix = item.path("day").asText(item.path("month").asText(""));
+      String prefix =
+          item.has("hour")
+              ? item.path("hour").asText().replaceFirst("T.*", "")
+              : item.path("day").asText(item.path("month").asText(""));
       String estimated = item.path("estimatedCalls").asText("0");
       var extraCells =
           Stream.of(dollars, firstDay(query, prefix), lastDay(query, prefix), covers, estimated);

@@ -49,9 +49,11 @@ public record UsageRoutes(CallLog log, InstantSource clock) {
     var dimensions = call.query("by").orElse("key,model,day").split(",", -1);
     List<String> by = Stream.of(dimensions).map(String::strip).toList();
     LocalDate defaultFirstDay =
-        by.contains("month")
-            ? lastDay.withDayOfMonth(1).minusMonths(DEFAULT_MONTHS)
-            : lastDay.minusDays(DEFAULT_DAYS - 1);
+        by.contains("hour")
+            ? lastDay.minusDays(1)
+            : by.contains("month")
+                ? lastDay.withDayOfMonth(1).minusMonths(DEFAULT_MONTHS)
+                : lastDay.minusDays(DEFAULT_DAYS - 1);
     LocalDate firstDay = filters.from().map(UsageRoutes::day).orElse(defaultFirstDay);
     UsageQuery query = new UsageQuery(by, values, firstDay, lastDay);
     var asksForCsv =
@@ -147,7 +149,9 @@ public record UsageRoutes(CallLog log, InstantSource clock) {
       if (usesTags() && !reader.owners().overseesAll()) {
         sentences.add("Calls whose content you may not read count as having no tags.");
       }
-      if (query.values().containsKey("thread")) {
+      if (query.by().contains("hour")) {
+        sentences.add("Calls that were deleted or have expired do not count in a report by hour.");
+      } else if (query.values().containsKey("thread")) {
         sentences.add(
             "Calls that were deleted or have expired may no longer count in their thread.");
       }

@@ -2,6 +2,7 @@ package io.signalbox.runtime.modelcall.store;
 
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.UsageQuery;
 import io.signalbox.runtime.storage.SqlConditions;
 import io.signalbox.runtime.storage.VisibilitySql;
@@ -15,6 +16,10 @@ import java.util.Set;
  * can neither group nor filter by those of calls that it may not read.
  */
 record CallDimensionSql(String tenant, Visibility visibility) {
+  /** Providers cache no prompt of fewer than 1,024 tokens. */
+  private static final String MISSED_CACHE =
+      "input_tokens >= 1024 and cached_tokens < input_tokens / 2";
+
   /** Returns the expression for a dimension, and adds the values of its parameters. */
   String expression(String dimension, List<Object> parameters) {
     return switch (dimension) {
@@ -24,6 +29,7 @@ record CallDimensionSql(String tenant, Visibility visibility) {
       case "endUser" -> "end_user";
       case "model", "agent", "namespace", "day" -> dimension;
       case "month" -> "to_char(cast(day as timestamp), 'YYYY-MM')";
+      case "hour" -> "to_char(hour, 'YYYY-MM-DD\"T\"HH24\":00:00Z\"')";
       case "provider" -> "substring(model from '^([^/]+)/')";
       case "thread" -> "replace(cast(thread as text), '-', '')";
       default -> {
@@ -42,6 +48,10 @@ record CallDimensionSql(String tenant, Visibility visibility) {
   }
 
   private void filter(SqlConditions where, String dimension, String value) {
+    if (dimension.equals(CallLog.CallFilter.CACHE)) {
+      where.and(MISSED_CACHE);
+      return;
+    }
     List<Object> parameters = new ArrayList<>();
     String sql;
     if (dimension.equals("thread")) {

@@ -66,6 +66,14 @@ final class UsageTotals {
       """
           .formatted(GROUP, eachTotal("%1$s"), DAY, eachTotal("%2$s"));
 
+  /** No totals are kept by hour, so only the calls that are still in the log count. */
+  private static final String BY_HOUR =
+      """
+      (select tenant, %1$s as day, date_trunc('hour', started_at at time zone 'UTC') as hour, thread, %2$s, %3$s
+        from model_call where started_at >= ? and started_at < ?) u
+      """
+          .formatted(DAY, GROUP, eachTotal("%2$s as %1$s"));
+
   static String eachTotal(String format) {
     return TOTALS.stream()
         .map(it -> format.formatted(it.getKey(), it.getValue()))
@@ -144,7 +152,8 @@ final class UsageTotals {
       groups.append(dimensions.expression(query.by().get(i), parameters) + " as by_" + i + ", ");
     }
     boolean byThread = query.by().contains("thread") || query.values().containsKey("thread");
-    if (byThread) {
+    boolean byHour = query.by().contains("hour");
+    if (byThread || byHour) {
       parameters.add(query.firstDay().atStartOfDay().atOffset(ZoneOffset.UTC));
       parameters.add(query.lastDay().plusDays(1).atStartOfDay().atOffset(ZoneOffset.UTC));
     }
@@ -155,7 +164,7 @@ final class UsageTotals {
             + groups
             + eachTotal("coalesce(sum(%1$s), 0) as %1$s")
             + " from "
-            + (byThread ? BY_THREAD : "model_usage")
+            + (byHour ? BY_HOUR : byThread ? BY_THREAD : "model_usage")
             + " where %s"
             + (positions.isEmpty() ? "" : " group by " + positions + " order by " + positions)
             + " limit %d offset %d".formatted(page.limit() + 1, offset);

@@ -1,10 +1,12 @@
 package io.signalbox.engine.policy.condition;
 
+import com.google.common.collect.Sets;
 import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.CelFunctionDecl;
 import dev.cel.common.CelOptions;
 import dev.cel.common.CelOverloadDecl;
 import dev.cel.common.CelValidationException;
+import dev.cel.common.CelVarDecl;
 import dev.cel.common.ast.CelExpr;
 import dev.cel.common.navigation.CelNavigableExpr;
 import dev.cel.common.types.CelType;
@@ -41,23 +43,46 @@ final class CelCondition {
           .maxRegexProgramSize(2_000)
           .build();
   private static final CelType FIELDS = MapType.create(SimpleType.STRING, SimpleType.DYN);
+  private static final Map<String, CelType> VARIABLES =
+      Map.ofEntries(
+          Map.entry("principal", FIELDS),
+          Map.entry("agent", FIELDS),
+          Map.entry("run", FIELDS),
+          Map.entry("tool", FIELDS),
+          Map.entry("arguments", FIELDS),
+          Map.entry(CallAmount.NAME, FIELDS),
+          Map.entry("usage", FIELDS),
+          Map.entry("taint", FIELDS),
+          Map.entry("job", FIELDS),
+          Map.entry("shell", FIELDS),
+          Map.entry("edit", FIELDS),
+          Map.entry("time", SimpleType.TIMESTAMP),
+          Map.entry(CelHistory.NAME, CelHistory.TYPE));
+
+  /** The standard library declares the names of its types, as in {@code type(x) == int}. */
+  private static final Set<String> TYPE_NAMES =
+      Set.of(
+          "bool",
+          "bytes",
+          "double",
+          "dyn",
+          "google",
+          "int",
+          "list",
+          "map",
+          "null_type",
+          "string",
+          "type",
+          "uint");
+
   private static final CelCompiler COMPILER =
       CelCompilerFactory.standardCelCompilerBuilder()
           .setOptions(OPTIONS)
           .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
-          .addVar("principal", FIELDS)
-          .addVar("agent", FIELDS)
-          .addVar("run", FIELDS)
-          .addVar("tool", FIELDS)
-          .addVar("arguments", FIELDS)
-          .addVar(CallAmount.NAME, FIELDS)
-          .addVar("usage", FIELDS)
-          .addVar("taint", FIELDS)
-          .addVar("job", FIELDS)
-          .addVar("shell", FIELDS)
-          .addVar("edit", FIELDS)
-          .addVar("time", SimpleType.TIMESTAMP)
-          .addVar(CelHistory.NAME, CelHistory.TYPE)
+          .addVarDeclarations(
+              VARIABLES.entrySet().stream()
+                  .map(it -> CelVarDecl.newVarDeclaration(it.getKey(), it.getValue()))
+                  .toList())
           .addFunctionDeclarations(CelHistory.DECLARATIONS)
           .addFunctionDeclarations(CelMixedArithmetic.DECLARATIONS)
           .setResultType(SimpleType.BOOL)
@@ -112,28 +137,51 @@ final class CelCondition {
   /**
    * Compiles a condition.
    *
-   * @throws ConditionException if it is invalid; the message names the position
+   * @throws ConditionException if it is invalid; the message names an unknown name or the position
    */
   static CelCondition compile(String text) throws ConditionException {
-    return compile(COMPILER, text);
+    return compile(COMPILER, text, VARIABLES.keySet());
   }
 
   /** Compiles a condition of a policy that has facts. */
   static CelCondition compileWithFacts(String text) throws ConditionException {
-    return compile(WITH_FACTS, text);
+    return compile(WITH_FACTS, text, Sets.union(VARIABLES.keySet(), Set.of(CallFacts.NAME)));
   }
 
-  /** Compiles an expression of any type, whose value {@link #compute} returns. */
-  static CelCondition compileValue(String text) throws ConditionException {
-    return compile(OF_VALUES, text);
+  /**
+   * Compiles an expression of any type, whose value {@link #compute} returns.
+   *
+   * @param offered the variables that an error recommends
+   */
+  static CelCondition compileValue(String text, Set<String> offered) throws ConditionException {
+    return compile(OF_VALUES, text, offered);
   }
 
-  private static CelCondition compile(CelCompiler compiler, String text) throws ConditionException {
+  private static CelCondition compile(CelCompiler compiler, String text, Set<String> offered)
+      throws ConditionException {
     try {
       return new CelCondition(compiler.compile(text).getAst());
     } catch (CelValidationException | CelEvaluationException e) {
-      throw new ConditionException(String.valueOf(e.getMessage()));
+      throw new ConditionException(
+          explainUnknownName(text, offered).orElse(String.valueOf(e.getMessage())));
     }
+  }
+
+  private static Optional<String> explainUnknownName(String text, Set<String> offered) {
+    Set<String> known = Sets.union(offered, Sets.union(VARIABLES.keySet(), TYPE_NAMES));
+    return parse(text).stream()
+        .flatMap(it -> CelNavigableExpr.fromExpr(it).allNodes())
+        .filter(it -> it.getKind() == CelExpr.ExprKind.Kind.IDENT && !isLoopVariable(it))
+        .filter(it -> !known.contains(it.expr().ident().name()))
+        .findFirst()
+        .map(
+            it ->
+                UnknownNameExplainer.explain(
+                    it.expr().ident().name(),
+                    it.parent()
+                        .filter(p -> p.getKind() == CelExpr.ExprKind.Kind.SELECT)
+                        .isPresent(),
+                    offered));
   }
 
   CelExpr expression() {

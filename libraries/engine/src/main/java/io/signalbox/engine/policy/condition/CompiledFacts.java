@@ -67,7 +67,7 @@ final class CompiledFacts {
   }
 
   private static CelCondition compileArgument(String text) throws CelCondition.ConditionException {
-    CelCondition value = CelCondition.compileValue(text);
+    CelCondition value = CelCondition.compileValue(text, ARGUMENT_VARIABLES);
     if (!ARGUMENT_VARIABLES.containsAll(value.variables())) {
       throw new CelCondition.ConditionException("may read only arguments, principal and tool");
     }

@@ -1,6 +1,7 @@
 package io.signalbox.engine.policy.condition;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
@@ -37,5 +38,26 @@ final class CelConditionTest {
     JsonNode arguments = Json.object().set("it", Json.MAPPER.readTree(it));
     assertThat(CelCondition.compile(when).evaluate(Map.of("arguments", CelValues.of(arguments))))
         .isEqualTo(holds);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          amount > 100                          | write arguments.amount.
+          amount > 100                          | You can read action, agent, arguments, edit,
+          order.total > 100                     | write arguments.order.
+          argument.amount > 100                 | Did you mean arguments?
+          args.amount > 100                     | Did you mean arguments?
+          "finance" in roles                    | Did you mean principal.roles?
+          arguments.currency == EUR             | write "EUR" in quotes
+          arguments.all.exists(x, x > limit)    | The name 'limit'
+          facts.order.paid                      | a policy that declares facts
+          type(arguments.a) == int && nope(1)   | undeclared reference to 'nope'
+          arguments.amount >                    | <input>:1:19
+          """)
+  void anErrorSaysWhatAnUnknownNameMayHaveMeant(String when, String expected) {
+    assertThatThrownBy(() -> CelCondition.compile(when)).hasMessageContaining(expected);
   }
 }
