@@ -1,6 +1,7 @@
 // Tests the console in a real browser against a running gateway. `./signalbox test console` runs this file.
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
+import { dailyJourneys } from './daily.mjs'
 import { editorJourneys } from './editor.mjs'
 import { evaluationJourneys } from './evaluations.mjs'
 import { formJourneys } from './forms.mjs'
@@ -59,7 +60,7 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
 
   // Each of these runs in one tier.
   const groups = long
-    ? [[crashJourneys, keyboard], [suiteJourneys, mouse], [evaluationJourneys, keyboard], [administrationJourneys, keyboard], [formJourneys, mouse], [connectionJourneys, mouse], [teamJourneys, mouse]]
+    ? [[crashJourneys, keyboard], [suiteJourneys, mouse], [evaluationJourneys, keyboard], [administrationJourneys, keyboard], [formJourneys, mouse], [connectionJourneys, mouse], [teamJourneys, mouse], [dailyJourneys, mouse]]
     : [[toolJourneys, mouse], [crewJourneys, keyboard], [conversationJourneys, keyboard]]
   for (const [journeys, user] of groups) for (const [title, journey] of Object.entries(journeys)) go(title, journey, user)
 })

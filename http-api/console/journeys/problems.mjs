@@ -91,7 +91,7 @@ export const problemJourneys = {
   async 'a repair stops while the cause remains, and repeats no effect once it is gone'({ env, page, shop }) {
     await page.goto(`${env.url}/problems`)
     await user.press(page, 'link', /payout:/)
-    await page.getByRole('heading', { name: 'Nothing changed in the gateway' }).waitFor()
+    await page.getByRole('heading', { name: 'No change in the gateway explains this' }).waitFor()
     await user.press(page, 'button', 'Repair …')
     await page.getByRole('row', { name: /bank.pay Writes 12/ }).waitFor()
     await assertAccessibleAtBothWidths(page, 'repair-preview')

@@ -23,8 +23,8 @@ export async function startOpenAiStandIn(apiKey, models, reply = () => ORDER_REP
   const url = await serve((request, { model, messages, stream }) => {
     if (request.headers.authorization !== `Bearer ${apiKey}`) return [401, { error: { message: 'Incorrect API key provided.' } }]
     if (request.url.startsWith('/v1/models')) return [200, { object: 'list', data: models.map((id) => ({ id, object: 'model' })) }]
-    const { content, input, output } = reply(messages)
-    const usage = { prompt_tokens: input, completion_tokens: output, total_tokens: input + output }
+    const { content, input, output, cached } = reply(messages)
+    const usage = { prompt_tokens: input, completion_tokens: output, total_tokens: input + output, ...(cached && { prompt_tokens_details: { cached_tokens: cached } }) }
     const head = { id: 'chatcmpl-stand-in', object: stream ? 'chat.completion.chunk' : 'chat.completion', created: 0, model }
     if (!stream) return [200, { ...head, choices: [{ index: 0, finish_reason: 'stop', message: { role: 'assistant', content } }], usage }]
     const words = content.split(/(?<= )/).map((word) => ({ ...head, choices: [{ index: 0, delta: { content: word } }] }))

@@ -68,7 +68,11 @@ function LiveAgent({ agent }: { agent: Agent }) {
       <Chat key={JSON.stringify([now, query])} agent={name} session={now} open={open} />
       <div>
         {now && !isReplay && <Mailbox agent={name} session={now} />}
-        <h2>Tool permissions</h2>
+        <h2>Instructions</h2>
+        {agent.instructions
+          ? <section className={css.instructions} tabIndex={0} aria-label="Instructions">{agent.instructions}</section>
+          : <p className={css.none}>{isUseOnly(agent) ? 'Only the agent’s team sees its instructions.' : 'This agent has no instructions. Select “Edit” to add them.'}</p>}
+        <h2 className={css.next}>Tool permissions</h2>
         {isUseOnly(agent) ? <p className={css.none}>Only the agent’s team sees its tools.</p> : <ToolPermissions key={name} agent={agent} />}
         <AgentSpending agent={name} />
         <h2 className={css.next}>Sessions</h2>

@@ -1,11 +1,11 @@
-export const FILTER_NAMES = ['id', 'team', 'person', 'key', 'model', 'endUser', 'status', 'thread', 'run', 'from', 'to'] as const
+export const FILTER_NAMES = ['id', 'team', 'person', 'key', 'model', 'endUser', 'agent', 'cache', 'status', 'thread', 'run', 'from', 'to'] as const
 
 /** The filters in the URL of the call log. `status` is an HTTP status or `failed`. */
 export type Filters = Partial<Record<(typeof FILTER_NAMES)[number], string>>
 
 /** Returns the query parameters of `GET /v1/model-calls`. */
-export function toQuery({ status, ...others }: Filters) {
-  return { ...others, ...(status === 'failed' ? { failed: true } : status ? { status: Number(status) } : {}) }
+export function toQuery({ status, cache, ...others }: Filters) {
+  return { ...others, ...(cache && { cache: cache as 'missed' }), ...(status === 'failed' ? { failed: true } : status ? { status: Number(status) } : {}) }
 }
 
 /** Converts between a timestamp and the value of a `datetime-local` field, which is in the browser's time zone. */

@@ -11,6 +11,7 @@ import {
 import { ApiError } from '../api/gateway'
 import { Button } from '../ui/Button'
 import { formatFieldError } from '../ui/fieldError'
+import { toIdentifier } from '../ui/formValues'
 import { DialogButton, fieldErrorsOf, FormLayout, useCloseDialog } from './dialogs'
 import { isAbout, valueAt, withValue, type Draft } from './draft'
 import { MoreFields, TextInput } from './inputs'
@@ -89,7 +90,7 @@ function ResourceForm<T>({ noun, name, initial, load, save, done, wording, alter
   const [draft, setDraft] = useState(initial)
   const [newName, setNewName] = useState('')
   const [visible, setVisible] = useState<string[]>([])
-  const target = name ?? newName.trim()
+  const target = name ?? toIdentifier(newName)
   const submit = useMutation({
     mutationFn: async (isAlternative: boolean) => {
       const stored = await load(target).catch(nullIfAbsent)
@@ -139,7 +140,15 @@ function ResourceForm<T>({ noun, name, initial, load, save, done, wording, alter
       isPending={submit.isPending}
       onSubmit={() => submit.mutate(false)}
     >
-      {!name && <TextInput label="Name" required value={newName} onChange={setNewName} />}
+      {!name && (
+        <TextInput
+          label="Name"
+          required
+          value={newName}
+          onChange={setNewName}
+          hint={target !== newName.trim() && `Programs call it ${target}.`}
+        />
+      )}
       <FormContext value={{ draft, setDraft, errors, setVisible }}>{children}</FormContext>
     </FormLayout>
   )

@@ -12,7 +12,7 @@ export default function AccessPage() {
   const mayWrite = usePermissions()('admin:key:write')
   const [issued, setIssued] = useState<IssuedKey>()
   return (
-    <Page title="Keys" lead="People create their own keys, and a team’s page creates those of its applications. A key that you create here can have any roles."
+    <Page title="Keys" lead="A key that you create here can have a team, a budget and any roles. People create their own keys, and leads those of their team’s applications."
       actions={mayWrite && <DialogButton button="New key …" look="main"><KeyForm done={setIssued} /></DialogButton>}>
       <IssuedKeyCard issued={issued} hide={() => setIssued(undefined)} />
       <Card title="API keys"><KeyTable mayWrite={mayWrite} onRotated={setIssued} /></Card>

@@ -6,7 +6,7 @@ import { FieldRow, TextInput } from '../forms/inputs'
 import { Picker } from '../ui/Picker'
 import { dollars } from '../ui/runs'
 import { toTotals } from './budgetDraft'
-import { currentUsage } from './budgets'
+import { budgetTitle, currentUsage } from './budgets'
 
 /** Sets what one counter of a budget has counted in its current period. */
 export function BudgetCorrectionForm({ name }: { name: string }) {
@@ -23,7 +23,7 @@ export function BudgetCorrectionForm({ name }: { name: string }) {
   }
 
   return (
-    <DialogForm title={`Correct ${name}`} send={save}>
+    <DialogForm title={`Correct ${budgetTitle(name).replace(/^The /, 'the ')}`} send={save}>
       <p>Enter what was really used in this period. An empty field keeps its count.</p>
       {values.length > 0 && <Picker label="Counter" options={values} value={form.value} onChange={set('value')} />}
       <FieldRow>

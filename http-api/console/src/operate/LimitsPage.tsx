@@ -15,7 +15,7 @@ import { useLongList } from '../ui/useLongList'
 import { BudgetBalance } from '../usage/BudgetBalance'
 import { BudgetCorrectionForm } from './BudgetCorrectionForm'
 import { BudgetForm } from './BudgetForm'
-import { describeLimits, describeScope } from './budgets'
+import { budgetTitle, describeLimits, describeScope } from './budgets'
 import { useLocalToolNames } from './localTools'
 import { usePages } from './usePages'
 import { useScopeChoices } from './useScopeChoices'
@@ -69,7 +69,7 @@ function Budgets() {
       {budgets.search}
       <Table label="Budgets" rows={budgets.rows} of={(budget) => budget.name!} more={budgets.more}
         empty={all.length > 0 ? 'No budget matches this search.' : 'No budgets yet, so spending is unlimited. Select “New budget” to set a limit.'} columns={[
-          { name: 'Name', wraps: true, show: (budget) => budget.name },
+          { name: 'Name', wraps: true, show: (budget) => budgetTitle(budget.name!) },
           { name: 'Scope', show: ({ scope }) => describeScope(scope) },
           { name: 'Limit', show: describeLimits },
           { name: 'Balance', show: (budget) => <>

@@ -1,5 +1,6 @@
 import { ActionDialog, type FormValues } from '../forms/ActionDialog'
 import { ownedName } from '../teams/team'
+import { toIdentifier } from '../ui/formValues'
 import { ruleOf, savePolicy, useRuleFields, type Policy } from './rules'
 
 /** Creates a policy with its first rule. It belongs to `team`, if that is given. */
@@ -14,7 +15,7 @@ export function NewPolicy({
 }) {
   const ruleFields = useRuleFields(team)
   const create = async (filled: FormValues) => {
-    const name = ownedName(team, filled.name!)
+    const name = ownedName(team, toIdentifier(filled.name!))
     if (existing.some((policy) => policy.name === name))
       throw new Error('A policy with this name already exists. Choose another name.')
     return savePolicy({ name, team, description: filled.description, mode: 'shadow', rules: [ruleOf(filled)] })

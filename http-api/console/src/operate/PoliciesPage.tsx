@@ -2,7 +2,10 @@ import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { Input, Label, TextField } from 'react-aria-components'
 import { gateway, unwrap } from '../api/gateway'
+import { allows } from '../api/grants'
+import { useViewer } from '../api/viewer'
 import { DialogButton } from '../forms/dialogs'
+import { TeamPolicies } from '../teams/TeamRules'
 import { json, splitList } from '../ui/formValues'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
@@ -17,11 +20,25 @@ import { EFFECTS } from './rules'
 import { StarterPolicyForm } from './StarterPolicy'
 import { usePages } from './usePages'
 
+const LEAD = 'Policies allow a call, deny it or require approval. When several rules match, the strictest one applies.'
+
+/** A lead sees the policies of the teams that they lead, and anybody else without the permission learns whom to ask. */
 export default function PoliciesPage() {
+  const { permissions, led } = useViewer()
+  if (allows(permissions, 'admin:policy:read')) return <AllPolicies />
+  return (
+    <Page title="Policies" lead={LEAD}>
+      {led.map((team) => <TeamPolicies key={team} team={team} title={`Policies of the team ${team}`} />)}
+      <p>{led.length > 0 ? 'Ask an administrator for a rule that allows a call or that applies to other teams.' : 'Ask a lead of your team for a rule about its calls, or an administrator for a rule of the company.'}</p>
+    </Page>
+  )
+}
+
+function AllPolicies() {
   const { rows, ready, more } = usePages(['/v1/policies'], (cursor, signal) => unwrap(gateway.GET('/v1/policies', { params: { query: { cursor } }, signal })))
   const [saved, setSaved] = useState<unknown>()
   return (
-    <Page title="Policies" lead="Policies allow a call, deny it or require approval. When several rules match, the strictest one applies."
+    <Page title="Policies" lead={LEAD}
       actions={<><DialogButton button="Add the starter policy …" look="plain"><StarterPolicyForm done={setSaved} /></DialogButton><NewPolicy existing={rows} done={setSaved} /></>}>
       <SaveWarnings saved={saved} />
       <Simulate />

@@ -23,7 +23,7 @@ export function PolicyCard({ policy }: { policy: Policy }) {
   const [saved, setSaved] = useState<unknown>()
   const shadow = policy.mode === 'shadow'
   return (
-    <Card title={name} lead={<>{shadow && 'Shadow mode: decisions are recorded but not enforced. '}{policy.description}</>} actions={<>
+    <Card title={policy.team ? `${name.replace(`team-${policy.team}--`, '')}, team ${policy.team}` : name} lead={<>{shadow && 'Shadow mode: decisions are recorded but not enforced. '}{policy.description}</>} actions={<>
       <ActionDialog button="Delete …" title={`Delete ${name}?`} act="Delete" stop send={() => unwrap(gateway.DELETE('/v1/policies/{name}', { params: { path: { name } } }))} />
       <ActionDialog button="Add rule …" title={`Add a rule to ${name}`} act="Save" fields={ruleFields()} done={setSaved} send={(filled) => savePolicy({ ...policy, rules: [...rules, ruleOf(filled)] })} />
       <ActionDialog button={shadow ? 'Enforce …' : 'Switch to shadow mode …'} title={shadow ? `Enforce ${name}?` : `Stop enforcing ${name}?`} act={shadow ? 'Enforce' : 'Stop enforcing'} look="plain" done={setSaved} send={() => savePolicy({ ...policy, mode: shadow ? 'enforce' : 'shadow' })} />

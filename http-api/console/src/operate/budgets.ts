@@ -14,6 +14,17 @@ export function describeScope(scope: Schemas['Budget']['scope'] = 'tenant'): str
   return Object.entries(scope).map(([kind, value]) => (value === 'user:*' ? 'each person' : value === '*' ? `each ${SCOPE_WORDS[kind] ?? kind}` : `${SCOPE_WORDS[kind] ?? kind} ${value}`)).join(', ') || 'Everything'
 }
 
+const PERIOD = '(?:day|week|month|quarter|year|total)'
+const TEAM_BUDGET = new RegExp(`(?:\\b[Bb]udget[ :])?\\bteam:([\\w.-]+):(?:member|service:([\\w.:-]+?)):${PERIOD}\\b|\\b[Bb]udget[ :]team:([\\w.-]*\\w)`, 'g')
+
+/** Replaces the names that the gateway derives for a team's budgets with words, wherever they stand in a text. */
+export const inBudgetWords = (text: string): string => text.replace(TEAM_BUDGET, (_, team: string, service: string | undefined, whole: string | undefined, at: number) => (
+  `${at === 0 ? 'The' : 'the'} ${whole ? `budget of the team ${whole}` : service ? `cap of ${service.replaceAll(':', '/')}` : `allowance of each member of ${team}`}`
+))
+
+/** Returns the name of a stored budget, or says what a team's budget limits. */
+export const budgetTitle = (name: string): string => (name.startsWith('team:') ? inBudgetWords(`budget ${name}`) : name)
+
 /** Sorts usage with the highest first. Amounts that the budget limits are compared before the others. */
 export function sortUsage(usage: Usage[], limits: Schemas['Budget']['limits'] = {}): Usage[] {
   const amounts = ['money', 'calls', 'tokens'] as const

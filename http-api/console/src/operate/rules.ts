@@ -1,4 +1,4 @@
-import { randomId, gateway, unwrap, type Schemas } from '../api/gateway'
+import { ApiError, randomId, gateway, unwrap, type Schemas } from '../api/gateway'
 import { type Field, type FormValues } from '../forms/ActionDialog'
 import { useApproverChoices, useChannelChoices, useNameChoices } from '../forms/useChoices'
 import { splitList } from '../ui/formValues'
@@ -9,7 +9,14 @@ type Rule = Policy['rules'][number]
 
 export const EFFECTS = { allow: { state: 'done', word: 'Allowed' }, ask: { state: 'asks', word: 'Requires approval' }, deny: { state: 'failed', word: 'Denied' } } as const
 
-export const savePolicy = ({ name, team, description, mode, facts, rules }: Policy) => unwrap(gateway.PUT('/v1/policies/{name}', { params: { path: { name: name! } }, body: { team, description, mode, facts, rules } }))
+export const savePolicy = ({ name, team, description, mode, facts, rules }: Policy) => unwrap(gateway.PUT('/v1/policies/{name}', { params: { path: { name: name! } }, body: { team, description, mode, facts, rules } })).catch(pointAtRuleFields)
+
+/** A form holds one rule, so an error about `/rules/2/when` belongs beside its field `when`. */
+function pointAtRuleFields(error: unknown): never {
+  if (!(error instanceof ApiError)) throw error
+  error.problem.errors?.forEach((each) => { each.pointer = each.pointer.replace(/^\/rules\/\d+(?=\/)/, '') })
+  throw error
+}
 
 /** Returns a function that lists the form fields of a rule, with the tools and approvers to choose from. A team's rule cannot allow. */
 export function useRuleFields(team?: string): (rule?: Rule) => Field[] {

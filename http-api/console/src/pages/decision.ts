@@ -184,7 +184,8 @@ export function reasons({ terms, risk: declared, tool, details, local }: Approva
   // The gateway does not know what a local tool does.
   const risk = local ? undefined : declared
   const told = tool ? ((details as { reasons?: { why: string }[] } | null)?.reasons ?? []).map((reason) => explain(reason).replace(/(^|; )\//g, '$1')).map((why) => sentence(why.charAt(0).toUpperCase() + why.slice(1))) : []
-  const rules = (terms?.rules ?? []).map((rule) => (rule === 'workflow-definition' ? 'The workflow has an approval step here.' : rule))
+  // That a workflow asks by design tells an approver nothing.
+  const rules = (terms?.rules ?? []).filter((rule) => rule !== 'workflow-definition')
   if (told.length > 0) return [...new Set(told), ...(risk === 'destructive' ? [`A call to ${tool} cannot be undone.`] : [])]
   return [...(typeof terms?.why === 'string' ? [terms.why] : []), ...rules, ...(risk === 'destructive' && tool ? [`A call to ${tool} cannot be undone.`] : [])]
 }

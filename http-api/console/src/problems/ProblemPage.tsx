@@ -5,6 +5,7 @@ import { Link } from 'react-aria-components'
 import { gateway, read, unwrap } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
 import { ActionDialog } from '../forms/ActionDialog'
+import { inBudgetWords } from '../operate/budgets'
 import { Button } from '../ui/Button'
 import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
@@ -18,6 +19,7 @@ import { heading } from '../workflow/names'
 import { Customers } from './Customers'
 import { badgeOf, describeTold, isDegradation, isTaintHold, STATES, type Problem } from './describe'
 import { Examples } from './Examples'
+import { LostCache } from './LostCache'
 import { ProblemChart } from './ProblemChart'
 import css from './Problems.module.css'
 import { REFRESH_MS } from './queries'
@@ -80,7 +82,7 @@ function ProblemView({ id }: { id: string }) {
   )
   return (
     <Page
-      title={<span className={css.words}>{problem.title}</span>}
+      title={<span className={css.words}>{inBudgetWords(problem.title)}</span>}
       lead={<TextWithCode text={problem.summary} />}
       actions={actions}
     >
@@ -96,6 +98,7 @@ function ProblemView({ id }: { id: string }) {
       {problem.told?.length === 0 && <NoChannel team={problem.team} />}
       <Facts problem={problem} />
       <RepairProgress problem={id} />
+      <LostCache problem={problem} />
       <ProblemChart problem={problem} />
       {!isTaintHold(problem) && <Suspect problem={problem} />}
       <Examples problem={problem} />
@@ -150,10 +153,10 @@ function Facts({ problem }: { problem: Problem }) {
         .filter(({ kind }) => kind !== 'team')
         .map((it) => fact(heading(it.kind), <ResourceLink {...it} />, it.kind + it.name))}
       {target && fact(heading(target.kind), <ResourceLink {...target} />)}
-      {rule && fact('Rule', rule)}
+      {rule && fact('Rule', inBudgetWords(rule))}
       {team && fact('Team', team)}
       {told && fact('Told', describeTold(told))}
-      {error && fact('Latest error', error.text)}
+      {error && fact('Latest error', inBudgetWords(error.text))}
     </dl>
   )
 }

@@ -13,10 +13,10 @@ const toText = (value: unknown = '') =>
 export function Suspect({ problem: { suspect, diff } }: { problem: ProblemDetail }) {
   if (!suspect) {
     return (
-      <Card title="Nothing changed in the gateway">
+      <Card title="No change in the gateway explains this">
         <p>
-          No resource that these runs use was changed shortly before the problem began. Look for the cause in the
-          service or provider that they call, or in their input.
+          Nothing that these runs use was changed in a way that can cause this. Look for the cause in the service or
+          provider that they call, or in their input.
         </p>
       </Card>
     )

@@ -1,4 +1,5 @@
 import type { Schemas } from '../api/gateway'
+import { inBudgetWords } from '../operate/budgets'
 import { parseConsentWait } from '../connections/consent'
 import { describeStop, hasFaultedAtLimit, stopOf } from '../crews/stop'
 import { formatRequester, name, votes } from '../pages/decision'
@@ -91,11 +92,11 @@ function failureTitle(run: Run): string {
 
 const at = (time: string) => { const said = moment(time); return /^\d/.test(said) && said.includes(':') ? `at ${said}` : /^\d/.test(said) ? `on ${said}` : said }
 /** Formats the timestamps and principals in a gateway message for display. */
-export const formatMessage = (text: string) => sentence(text.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) => moment(time)).replace(/\b(role|user):[\w.@-]*\w/g, formatPrincipal))
+export const formatMessage = (text: string) => sentence(inBudgetWords(text).replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) => moment(time)).replace(/\b(role|user):[\w.@-]*\w/g, formatPrincipal))
 /** Completes a text to a sentence. A leading name such as `shop.refund` keeps its case. */
 export const sentence = (text: string) => (text === '' ? '' : `${/^[\w-]+[./_]\w/.test(text) ? text.charAt(0) : text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?”]$/.test(text) ? '' : '.'}`)
 /** Formats an error. Earlier versions stored a budget refusal with the title of a communication error. */
-export const formatError = (error: Fault | undefined) => (error ? sentence([error.code === 'budget_exceeded' ? 'Refused by a budget' : error.title, error.detail].filter(Boolean).join(': ')) : '')
+export const formatError = (error: Fault | undefined) => (error ? sentence([error.code === 'budget_exceeded' ? 'Refused by a budget' : error.title, inBudgetWords(error.detail ?? '')].filter(Boolean).join(': ')) : '')
 function describeCompensation({ compensation: it }: Run): string {
   if (!it) return ''
   if (it.failed.length > 0) return ` ${joinWords(it.failed.map(({ task }) => `“${stepHeading(task.replace(/\/metadata\/signalbox\/compensate$/, ''))}”`))} could not be undone.`

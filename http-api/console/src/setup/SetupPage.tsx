@@ -12,7 +12,7 @@ import { ConnectionResult, useConnectionTest } from '../models/ConnectionTest'
 import { ProviderForm } from '../models/ProviderForm'
 import { SafeDefaultsForm } from '../teams/SafeDefaultsForm'
 import { turnOnSafeDefaults } from '../teams/separation'
-import { ServiceKeyForm } from '../teams/ServiceKeyForm'
+import { KeyForm } from '../keys/KeyForm'
 import { TeamForm } from '../teams/TeamForm'
 import { Button, ButtonLink } from '../ui/Button'
 import { SaveWarnings } from '../ui/Notice'
@@ -86,7 +86,7 @@ export default function SetupPage() {
           <SaveWarnings saved={newTeam} />
         </SetupStep>
         <SetupStep {...state('key')} title="Create a key"
-          actions={team && <DialogButton button="New service key …" look={look('key')}><ServiceKeyForm team={team} done={setIssued} /></DialogButton>}
+          actions={team && <DialogButton button="New service key …" look={look('key')}><KeyForm team={team} done={setIssued} /></DialogButton>}
           text={progress.key
             ? <>You can rotate and revoke keys under <Link to="/access">Keys</Link>. People create their own after they sign in.</>
             : "An application gets a key of its team. The provider's key stays in the gateway."}>

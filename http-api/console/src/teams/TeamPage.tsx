@@ -6,6 +6,7 @@ import { usePermissions } from '../api/permissions'
 import { useViewer } from '../api/viewer'
 import { DialogButton } from '../forms/dialogs'
 import { IssuedKeyCard } from '../keys/IssuedKeyCard'
+import { KeyForm } from '../keys/KeyForm'
 import { KeyTable } from '../keys/KeyTable'
 import type { IssuedKey } from '../keys/NewKey'
 import { WebhookList } from '../webhooks/WebhookList'
@@ -22,7 +23,6 @@ import { LowMark, useLowAmounts } from '../usage/LowBudgets'
 import { SpendingSummary } from '../usage/SpendingSummary'
 import { describeAmount } from './amounts'
 import { AllowanceForm, Members } from './Members'
-import { ServiceKeyForm } from './ServiceKeyForm'
 import { currentLeads, type Team } from './team'
 import { TeamChannels } from './TeamChannels'
 import { TeamForm } from './TeamForm'
@@ -77,7 +77,7 @@ export default function TeamPage() {
       <TeamChannels team={team} mayWrite={leads || may('admin:team:write')} />
       {oversees && <Members team={team} mayWrite={leads || may('admin:team:write')} />}
       {(leads || may('admin:key:read')) && (
-        <Card title="Keys" actions={writesKeys && <DialogButton button="New service key …" look="plain"><ServiceKeyForm team={team} done={setIssued} /></DialogButton>}>
+        <Card title="Keys" actions={writesKeys && <DialogButton button="New service key …" look="plain"><KeyForm team={team} done={setIssued} /></DialogButton>}>
           <KeyTable team={name} mayWrite={writesKeys} onRotated={setIssued} capOf={capOf} />
         </Card>
       )}

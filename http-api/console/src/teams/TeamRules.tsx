@@ -10,13 +10,13 @@ import { countOf } from '../ui/quantities'
 import { Card } from '../ui/Table'
 
 /** Lists the policies that a team owns, for somebody who may change them. */
-export function TeamPolicies({ team }: { team: string }) {
+export function TeamPolicies({ team, title = 'Policies' }: { team: string; title?: string }) {
   const policies = useSuspenseQuery(wholeList('/v1/policies')).data.filter((policy) => policy.team === team)
   const [saved, setSaved] = useState<unknown>()
   return (
     <>
       <SaveWarnings saved={saved} />
-      <Card title="Policies" actions={<NewPolicy existing={policies} team={team} done={setSaved} />}>
+      <Card title={title} actions={<NewPolicy existing={policies} team={team} done={setSaved} />}>
         <p>
           A team’s policy denies some of the team’s calls, or requires approval for them. The company’s policies apply
           as well.

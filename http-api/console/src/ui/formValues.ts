@@ -11,6 +11,15 @@ export function parseAmount(label: string, text: string, form: 'decimal' | 'whol
 /** Formats a number for a field, without an exponent. */
 export const amountText = (amount: number | undefined): string => amount?.toLocaleString('en', { useGrouping: false, maximumFractionDigits: 12 }) ?? ''
 
+/** Derives the name of a resource from ordinary words: "Order helper" becomes `order-helper`. A valid name stays as it is. */
+export function toIdentifier(text: string): string {
+  const name = text.trim()
+  if (/^[A-Za-z0-9._-]*$/.test(name)) return name
+  const plain = name.toLowerCase().replaceAll('ß', 'ss').normalize('NFKD').replace(/[\p{M}'’]/gu, '')
+  // Dropping the letters of another script would give a name that nobody meant, so the gateway refuses such a name.
+  return plain.replace(/[^\p{L}\p{N}._]+/gu, '-').replace(/^-|-$/g, '') || name
+}
+
 /** Returns the text as the name of a resource, or throws an error that states the rule. */
 export function parseName(label: string, text: string): string {
   const name = text.trim()

@@ -8,6 +8,7 @@ export interface Tab { to: string; label: string; needs?: string | ((viewer: Vie
 
 const usesMemory = ({ permissions }: Viewer) => permissions.some(({ permission }) => permission.startsWith('memory:') || matchesPattern(permission, 'memory:any:read'))
 const managesTeams = ({ permissions, teams }: Viewer) => allows(permissions, 'admin:team:read') || teams.some(({ lead }) => lead)
+const writesRules = ({ permissions, teams }: Viewer) => allows(permissions, 'admin:policy:read') || teams.some(({ lead }) => lead)
 const readsDeadLetters = (viewer: Viewer) => allows(viewer.permissions, 'dead-letter:read') && (viewer.separation !== 'teams' || !!viewer.administrator || !!viewer.auditor)
 
 /** The entries of the navigation with their pages. A phone shows the first five in its bottom bar. */
@@ -40,7 +41,7 @@ const SECTIONS = {
     { to: '/roles', label: 'Roles', needs: 'admin:role:read' },
   ],
   Safety: [
-    { to: '/policies', label: 'Policies', needs: 'admin:policy:read' },
+    { to: '/policies', label: 'Policies', needs: writesRules },
     { to: '/guardrails', label: 'Guardrails', needs: 'guardrail:read' },
     { to: '/incidents', label: 'Incidents', needs: 'incident:search' },
     { to: '/audit', label: 'Audit log', needs: 'admin:audit:read' },

@@ -12,7 +12,7 @@ import { Page } from '../ui/Shell'
 import { Toolbar } from '../ui/Table'
 import { useAddress } from '../ui/useAddress'
 import { OwnerFilters } from './OwnerFilters'
-import { daysOf, DIMENSIONS, formatPeriod, METRICS, presetPeriods, timesOf, wholeMonths, type Dimension, type Interval, type Metric, type Period, type UsageFilters, type UsageRow } from './report'
+import { daysOf, DIMENSIONS, formatPeriod, INTERVALS, lastWeekOf, METRICS, presetPeriods, timesOf, wholeMonths, type Dimension, type Interval, type Metric, type Period, type UsageFilters, type UsageRow } from './report'
 import { SpendingSummary } from './SpendingSummary'
 import css from './Usage.module.css'
 import { UsageReport } from './UsageReport'
@@ -34,16 +34,16 @@ export default function UsagePage() {
   const dimension = FILTERS.find((key) => key === by) ?? (seesAll ? 'team' : viewer.led.length > 0 ? 'key' : 'model')
   const metric = (Object.keys(METRICS).find((key) => key === show) ?? 'cost') as Metric
   const days = daysOf(selected).length
-  const interval: Interval = per === 'day' || per === 'month' ? per : days > MAX_DAILY_BARS ? 'month' : 'day'
-  const period = interval === 'month' && days > 0 ? wholeMonths(selected, presets.Today!.to) : selected
+  const interval: Interval = per === 'hour' || per === 'day' || per === 'month' ? per : days > MAX_DAILY_BARS ? 'month' : 'day'
+  const period = interval === 'month' && days > 0 ? wholeMonths(selected, presets.Today!.to) : interval === 'hour' ? lastWeekOf(selected) : selected
   const query = { ...period, ...filters, by: `${dimension},${interval}` }
   const usage = useQuery({ queryKey: ['/v1/usage', query], queryFn: ({ signal }) => fetchAll<UsageRow>('/v1/usage', query, signal), enabled: days > 0, refetchInterval: REFRESH_MS })
-  const exporting = useMutation({ mutationFn: () => downloadCsv(period, filters, [interval, 'team', 'key', 'model', ...(dimension === 'endUser' ? [dimension] : [])]) })
+  const exporting = useMutation({ mutationFn: () => downloadCsv(period, filters, [interval, 'team', 'key', 'model', ...(dimension === 'endUser' || dimension === 'agent' ? [dimension] : [])]) })
   const error = usage.error ?? exporting.error
   const isFiltered = Object.keys(filters).length > 0
   const whose = seesAll ? 'all model calls' : viewer.led.length > 0 ? 'your calls and those of the teams that you lead' : 'your model calls'
   return (
-    <Page title="Usage" lead={`The cost and tokens of ${whose}${days > 0 ? `, for ${formatPeriod(period)}` : ''}. Days begin at midnight UTC.`} actions={days > 0 && <>
+    <Page title="Usage" lead={`The cost and tokens of ${whose}${days > 0 ? `, for ${formatPeriod(period)}` : ''}. ${interval === 'hour' ? 'Hours are in UTC, cover at most seven days, and leave out deleted calls.' : 'Days begin at midnight UTC.'}`} actions={days > 0 && <>
       <ButtonLink href={`/calls?${new URLSearchParams(Object.entries({ ...filters, ...timesOf(period) }).map(([name, value]) => [name, JSON.stringify(value)]))}`}>List calls</ButtonLink>
       <Button isPending={exporting.isPending} onPress={() => exporting.mutate()}>Export CSV</Button>
     </>}>
@@ -55,7 +55,7 @@ export default function UsagePage() {
             <DayInput label="First day" initial={selected.from} onChange={(day) => change({ from: day })} />
             <DayInput label="Last day" initial={selected.to} onChange={(day) => change({ to: day })} />
           </>}
-          <SelectInput label="Interval" value={interval} options={{ day: 'Day', month: 'Month' }} onChange={(next) => change({ per: next })} />
+          <SelectInput label="Interval" value={interval} options={INTERVALS} onChange={(next) => change({ per: next })} />
           <SelectInput label="Group by" value={dimension} options={DIMENSIONS} onChange={(next) => change({ by: next })} />
           <SelectInput<string> label="Show" value={metric} options={METRIC_LABELS} onChange={(next) => change({ show: next })} />
         </Toolbar>

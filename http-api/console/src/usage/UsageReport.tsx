@@ -6,16 +6,20 @@ import { countOf } from '../ui/quantities'
 import { dollars } from '../ui/runs'
 import { Card, Table, type Column } from '../ui/Table'
 import { useLongList } from '../ui/useLongList'
-import { dailySeries, DIMENSIONS, formatDay, groupRows, intervalsOf, METRICS, sumRows, timesOf } from './report'
+import { cachedShare, dailySeries, DIMENSIONS, formatDay, groupRows, INTERVALS, intervalsOf, METRICS, sumRows, timesOf } from './report'
 import type { Dimension, Group, Interval, Metric, Period, Totals, UsageFilters, UsageRow } from './report'
+import { RiseCauses } from './RiseCauses'
 import css from './Usage.module.css'
 
 const DailyChart = lazy(() => import('./DailyChart'))
 
 const ROWS_PER_PAGE = 10
 
+/** Providers cache no shorter prompt. */
+const MIN_CACHED_TOKENS = 1024
+
 /** The dimension that a click on a name opens next. */
-const NEXT_DIMENSION: Record<Dimension, Dimension> = { team: 'key', person: 'model', key: 'model', endUser: 'model', model: 'team' }
+const NEXT_DIMENSION: Record<Dimension, Dimension> = { team: 'key', person: 'model', key: 'model', agent: 'model', endUser: 'model', model: 'team' }
 
 /** `callsOf` returns the filters that select the calls of a row in the call log, if any do. */
 function totalColumns(callsOf: (group: Group) => object | undefined): Column<Group>[] {
@@ -28,12 +32,17 @@ function totalColumns(callsOf: (group: Group) => object | undefined): Column<Gro
     { name: 'Tokens', figures: true, show: ({ tokens }) => tokens.toLocaleString('en') },
     { name: METRICS.calls.label, figures: true, show: (group) => linked(group, group.calls, '200') },
     { name: 'Failed without usage', figures: true, show: (group) => linked(group, group.failed, 'failed') },
+    { name: 'Cost per call', figures: true, show: ({ cost, calls, unpriced }) => (calls > unpriced ? dollars(cost / (calls - unpriced)) : '–') },
+    { name: 'Cached input', figures: true, show: (group) => {
+      const filters = callsOf(group)
+      return <div>{cachedShare(group)}{filters && group.input - group.cached >= MIN_CACHED_TOKENS && <p className={css.misses}><Link to="/calls" search={{ ...filters, cache: 'missed' } as never}>List misses</Link></p>}</div>
+    } },
   ]
 }
 
 interface UsageReportProps { rows: UsageRow[]; period: Period; interval: Interval; filters: UsageFilters; dimension: Dimension; metric: Metric }
 
-/** The totals of a period, their chart by day or month, and their table by one dimension. Names narrow the report, and counts lead to the calls. */
+/** The totals of a period, their chart over time, and their table by one dimension. Names narrow the report, and counts lead to the calls. */
 export function UsageReport({ rows, period, interval, filters, dimension, metric }: UsageReportProps) {
   const totals = sumRows(rows)
   const groups = groupRows(rows, dimension, metric)
@@ -49,7 +58,9 @@ export function UsageReport({ rows, period, interval, filters, dimension, metric
       <dl className={css.totals}>
         {Object.entries(METRICS).map(([key, each]) => <div key={key}><dt>{each.label}</dt><dd>{each.format(totals[key as Metric])}</dd></div>)}
         <div><dt>Failed without usage</dt><dd>{totals.failed.toLocaleString('en')}</dd></div>
+        <div><dt>Cached input</dt><dd>{cachedShare(totals)}</dd></div>
       </dl>
+      <RiseCauses groups={groups} period={period} interval={interval} filters={filters} dimension={dimension} />
       {totals.unpriced > 0 && (
         <Notice>The cost leaves out {countOf(totals.unpriced, 'call')} of unknown cost. Such a call was lost with its node, or its model has no price. The page Calls shows which.</Notice>
       )}
@@ -63,7 +74,7 @@ export function UsageReport({ rows, period, interval, filters, dimension, metric
         </ul>
         <MoreFields title={`Show the ${interval}s as a table`}>
           <Table label={`Usage by ${interval}`} rows={byDay} of={({ name }) => name} empty="" columns={[
-            { name: interval === 'day' ? 'Day' : 'Month', show: ({ name }) => formatDay(name) },
+            { name: INTERVALS[interval], show: ({ name }) => formatDay(name) },
             ...totalColumns(({ name }) => ({ ...filters, ...timesOf(period, name) })),
           ]} />
         </MoreFields>

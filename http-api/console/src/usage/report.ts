@@ -51,22 +51,36 @@ export const formatPeriod = ({ from, to }: Period): string =>
   [...new Set([from, to])].map((day) => new Date(day).toLocaleDateString('en-GB', { dateStyle: 'long', timeZone: 'UTC' })).join(' to ')
 
 /** The length of one bar of the chart. */
-export type Interval = 'day' | 'month'
+export const INTERVALS = { hour: 'Hour', day: 'Day', month: 'Month' }
+export type Interval = keyof typeof INTERVALS
 
-/** Lists the days of a period, or its months as in `2026-01`. */
-export const intervalsOf = (period: Period, interval: Interval): string[] => [...new Set(daysOf(period, Infinity).map((day) => (interval === 'day' ? day : day.slice(0, 7))))]
+/** Shortens a period to its last days, because the gateway reports at most a week by the hour. */
+export const lastWeekOf = (period: Period): Period => ({ ...period, from: daysOf(period).at(-7) ?? period.from })
 
-/** Formats a day or a month. */
-export const formatDay = (day: string): string =>
-  (day.length === 7 ? formatMonth(day, 'short') : new Date(day).toLocaleDateString('en-GB', { day: 'numeric', month: 'short', timeZone: 'UTC' }))
+const hoursOf = (day: string) => Array.from({ length: 24 }, (_, hour) => `${day}T${String(hour).padStart(2, '0')}:00:00Z`)
 
-/** Returns the times between which the calls of a period lie, or those of one of its days or months. */
+/** Lists the days of a period, its months as in `2026-01`, or the starts of its hours. */
+export const intervalsOf = (period: Period, interval: Interval): string[] =>
+  [...new Set(daysOf(period, Infinity).flatMap((day) => (interval === 'hour' ? hoursOf(day) : interval === 'day' ? day : day.slice(0, 7))))]
+
+/** Formats an hour, a day or a month. */
+export function formatDay(day: string): string {
+  if (day.length === 7) return formatMonth(day, 'short')
+  const date = new Date(day).toLocaleDateString('en-GB', { day: 'numeric', month: 'short', timeZone: 'UTC' })
+  return day.includes('T') ? `${date}, ${day.slice(11, 16)}` : date
+}
+
+/** Returns the times between which the calls of a period lie, or those of one of its hours, days or months. */
 export function timesOf(period: Period, part = ''): Period {
+  if (part.includes('T')) return { from: part, to: new Date(Date.parse(part) + DAY_MS / 24).toISOString() }
   const days = daysOf(period, Infinity).filter((day) => day.startsWith(part))
   return { from: `${days[0]}T00:00:00Z`, to: `${dayOf(Date.parse(days.at(-1) ?? period.to) + DAY_MS)}T00:00:00Z` }
 }
 
-export interface Totals { cost: number; tokens: number; calls: number; unpriced: number; estimated: number; failed: number }
+export interface Totals { cost: number; tokens: number; input: number; cached: number; calls: number; unpriced: number; estimated: number; failed: number }
+
+/** The share of the input tokens that the provider read from its prompt cache. */
+export const cachedShare = ({ input, cached }: Totals): string => (input > 0 ? `${Math.round((100 * cached) / input)}%` : '–')
 
 export const METRICS = {
   cost: { label: 'Cost', format: dollars },
@@ -75,7 +89,7 @@ export const METRICS = {
 }
 export type Metric = keyof typeof METRICS
 
-export const DIMENSIONS = { team: 'Team', person: 'Person', key: 'Key', model: 'Model', endUser: 'End user' }
+export const DIMENSIONS = { team: 'Team', person: 'Person', key: 'Key', agent: 'Agent', model: 'Model', endUser: 'End user' }
 export type Dimension = keyof typeof DIMENSIONS
 
 /** Each dimension is also a filter of the usage report and of the call log. */
@@ -87,6 +101,8 @@ export function sumRows(rows: UsageRow[]): Totals {
   return {
     cost: sum((row) => row.costMicros) / 1e6,
     tokens: sum((row) => row.inputTokens + row.outputTokens),
+    input: sum((row) => row.inputTokens),
+    cached: sum((row) => row.cachedInputTokens),
     calls: sum((row) => row.calls),
     unpriced: sum((row) => row.unpricedCalls),
     estimated: sum((row) => row.estimatedCalls ?? 0),
