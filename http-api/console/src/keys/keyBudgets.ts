@@ -16,6 +16,6 @@ export function findKeyBudgets(budgets: Schemas['Budget'][], principal: string, 
     const entries = Object.entries(scope)
     const applies = entries.length > 0 && entries.every(([kind, value]) => values[kind] !== undefined && matchesPattern(value ?? '', values[kind]))
     const counter = Object.keys(values).filter((kind) => scope[kind]?.endsWith('*')).map((kind) => values[kind]).join(',')
-    return applies && budget.limits ? [{ budget, counter: counter || undefined }] : []
+    return applies && (budget.limits || typeof budget.allowances?.[principal] === 'number') ? [{ budget, counter: counter || undefined }] : []
   })
 }
