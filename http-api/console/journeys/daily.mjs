@@ -80,6 +80,17 @@ export const dailyJourneys = {
     await choose(admin, /^Roles/, 'member')
     await user.press(admin, 'button', 'Create key')
     await assert.rejects(ask(env, name, await takeKey(admin), 'Hello'), /429/)
+    await env.request('PUT', '/v1/access-settings', { memberDefault: false })
+    try {
+      await admin.reload()
+      const loaded = admin.waitForResponse(/access-settings/)
+      await user.press(admin, 'button', 'New key …')
+      await loaded
+      await assertAccessible(admin, 'key-form-without-default')
+      assert.equal(await admin.getByText('this key may do everything').count(), 0)
+    } finally {
+      await env.request('PUT', '/v1/access-settings', { memberDefault: true })
+    }
     await admin.goto(`${env.url}/limits`)
     await admin.getByText(`The cap of ${name}/help-desk`).waitFor()
     await assertAccessible(admin, 'limits')
@@ -105,7 +116,9 @@ export const dailyJourneys = {
     await user.press(lead, 'link', 'Safety')
     await user.press(lead, 'button', 'New policy …')
     await user.write(lead, /^Name/, 'Large refunds')
-    await choose(lead, /^Tools/, 'echo')
+    await lead.getByRole('combobox', { name: /^Tools/ }).fill('ec')
+    await lead.getByRole('option', { name: /^echo/ }).click()
+    await lead.keyboard.press('Tab')
     await choose(lead, 'Approvers', 'role:owner:lead')
     await user.write(lead, /^When/, 'amount > 100')
     await user.press(lead, 'button', 'Save')

@@ -61,7 +61,7 @@ export function KeyForm({ team: given, done }: { team?: Team; done: (key: Issued
     const scopes = form.scopes.length > 0 ? form.scopes.map(parsePermission) : undefined
     const body = { principal, team: team?.name, roles, scopes, expires: expiryAfter(form.days) }
     // The limit comes first, so that no failure can leave a key without it.
-    await limitHolder(principal, team?.name, amount)
+    await limitHolder(principal, team, amount)
     return { ...(await unwrap(gateway.POST('/v1/keys', { body }))), models: team?.models }
   }
 

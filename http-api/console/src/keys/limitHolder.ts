@@ -2,17 +2,17 @@ import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { fetchAll } from '../api/lists'
 import { describeScope } from '../operate/budgets'
 import { splitAmount } from '../teams/amounts'
-import { changeTeam } from '../teams/team'
+import { changeTeam, type Team } from '../teams/team'
 import { freeName, toIdentifier } from '../ui/formValues'
 
 const DURATIONS = { day: 'P1D', week: 'P1W', month: 'P1M', quarter: 'P3M', year: 'P1Y', total: undefined }
 
 /** Puts the holder of a new key into its team, and limits its spending to an amount such as `50/month`. */
-export async function limitHolder(principal: string, team: string | undefined, amount: string | undefined) {
+export async function limitHolder(principal: string, team: Team | undefined, amount: string | undefined) {
   if (!team) return amount && saveBudget(principal, amount)
-  const joins = principal.startsWith('user:') && !(await isMember(principal, team))
+  const joins = principal.startsWith('user:') && !(await isMember(principal, team.name))
   if (!joins && !amount) return undefined
-  return changeTeam(team, ({ members, allowances }) => ({
+  return changeTeam(team.name, ({ members, allowances }) => ({
     members: joins ? [...new Set([...members, principal])] : members,
     allowances: amount ? { ...allowances, [principal]: amount } : allowances,
   }))

@@ -1,4 +1,5 @@
-import { ApiError, randomId, gateway, unwrap, type Schemas } from '../api/gateway'
+import { useQuery } from '@tanstack/react-query'
+import { ApiError, randomId, gateway, read, unwrap, type Schemas } from '../api/gateway'
 import { type Field, type FormValues } from '../forms/ActionDialog'
 import { useApproverChoices, useChannelChoices, useNameChoices } from '../forms/useChoices'
 import { splitList } from '../ui/formValues'
@@ -20,9 +21,12 @@ function pointAtRuleFields(error: unknown): never {
 
 /** Returns a function that lists the form fields of a rule, with the tools and approvers to choose from. A team's rule cannot allow. */
 export function useRuleFields(team?: string): (rule?: Rule) => Field[] {
-  const tools = useNameChoices('/v1/tools')
+  const listed = useNameChoices('/v1/tools')
+  // A lead may be unable to list tools, but can read which of them the team has.
+  const ofTeam = useQuery({ ...read('/v1/teams/{name}', { path: { name: team ?? '' } }), enabled: !!team }).data?.tools ?? []
+  const tools = [...ofTeam.filter((tool) => !listed.some(({ value }) => value === tool)), ...listed]
   const localTools = useLocalToolNames()
-  const approvers = useApproverChoices()
+  const approvers = useApproverChoices().map((value) => ({ value, description: value === 'role:owner:lead' ? 'A lead of the team that makes the call' : undefined }))
   const channels = useChannelChoices()
   const effects = Object.entries(EFFECTS).filter(([value]) => !team || value !== 'allow').map(([value, { word }]) => ({ value, label: word }))
   const picker = { multiple: true, allowCustom: true }
