@@ -28,7 +28,8 @@ public record Symptom(CallSeries series, ProblemKind kind, String code) {
   private static final Set<String> CALLERS = Set.of("agent", "workflow", "crew");
 
   /** The fields by which a caller's definition selects the models that it reaches. */
-  private static final List<String> SELECTORS = List.of("model", "fallbacks", "agent", "agents");
+  private static final List<String> SELECTORS =
+      List.of("model", "fallbacks", "agent", "members", "manager");
 
   /** How an edit can cause the trouble. Only the edits of the highest level are suspects. */
   enum Influence {
