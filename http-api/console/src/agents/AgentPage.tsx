@@ -70,6 +70,7 @@ function LiveAgent({ agent }: { agent: Agent }) {
         {now && !isReplay && <Mailbox agent={name} session={now} />}
         <h2>Instructions</h2>
         {agent.instructions
+          // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- The keyboard must be able to scroll long instructions.
           ? <section className={css.instructions} tabIndex={0} aria-label="Instructions">{agent.instructions}</section>
           : <p className={css.none}>{isUseOnly(agent) ? 'Only the agent’s team sees its instructions.' : 'This agent has no instructions. Select “Edit” to add them.'}</p>}
         <h2 className={css.next}>Tool permissions</h2>

@@ -168,8 +168,9 @@ class TeamSpendingJourney {
     admin
         .put("/v1/model-routes/aged", "{models: [{model: retired/m}, {model: openai/gpt-5-mini}]}")
         .expect(201);
-    String request = "{model: %s, messages: [{role: user, content: a}]}";
-    admin.post("/v1/chat/completions", request.formatted("aged")).expect(200);
+    admin
+        .post("/v1/chat/completions", "{model: aged, messages: [{role: user, content: a}]}")
+        .expect(200);
 
     admin.put("/v1/agents/aged", "{model: retired/m}").expect(201);
     admin.post("/v1/agents/aged/sessions/a/messages", "{content: Hello}");
