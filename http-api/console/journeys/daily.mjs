@@ -71,6 +71,12 @@ export const dailyJourneys = {
     await user.write(admin, /^Budget/, '25')
     assert.equal(await admin.getByText('this key may do everything').count(), 0)
     await assertAccessibleAtBothWidths(admin, 'key-form')
+    // A key that the gateway refuses leaves neither a member nor an allowance behind.
+    await choose(admin, /^Roles/, 'membr')
+    await user.press(admin, 'button', 'Create key')
+    await admin.getByText("holds 'membr', which is not defined").waitFor()
+    assert.doesNotMatch(JSON.stringify(await env.request('GET', `/v1/teams/${name}`)), /-ann/)
+    await admin.getByRole('button', { name: /^Remove.*membr/ }).click()
     await user.press(admin, 'button', 'Create key')
     await ask(env, name, await takeKey(admin), 'Hello')
     await admin.getByRole('row', { name: new RegExp(`^user:${name}-ann.* left of \\$25\\.00`) }).waitFor()

@@ -60,9 +60,17 @@ export function KeyForm({ team: given, done }: { team?: Team; done: (key: Issued
     const roles = team && form.roles.length === 0 && may('admin:key:write') ? ['external'] : form.roles
     const scopes = form.scopes.length > 0 ? form.scopes.map(parsePermission) : undefined
     const body = { principal, team: team?.name, roles, scopes, expires: expiryAfter(form.days) }
-    // The limit comes first, so that no failure can leave a key without it.
-    await limitHolder(principal, team, amount)
-    return { ...(await unwrap(gateway.POST('/v1/keys', { body }))), models: team?.models }
+    // The key comes first, because only it can be taken back without a trace in the team. Nobody has seen its secret yet.
+    const key = await unwrap(gateway.POST('/v1/keys', { body }))
+    try {
+      await limitHolder(principal, team, amount)
+    } catch (failure) {
+      await unwrap(gateway.DELETE('/v1/keys/{id}', { params: { path: { id: key.id } } })).catch(() => {
+        throw new Error(`${(failure as Error).message} The unused key ${key.id} remains. Revoke it in the list.`)
+      })
+      throw failure
+    }
+    return { ...key, models: team?.models }
   }
 
   const current = team?.allowances[principal] ?? (kind === 'user' ? team?.memberBudget : undefined)

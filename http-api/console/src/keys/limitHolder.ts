@@ -24,15 +24,21 @@ async function isMember(person: string, team: string): Promise<boolean> {
   return members.some(({ id }) => id.toLowerCase() === person.toLowerCase())
 }
 
-/** A holder without a team gets a budget of its own. A second attempt finds the budget of the first. */
+/** A holder without a team gets a budget of its own, which refuses models without a price, as a team's does. */
 async function saveBudget(principal: string, amount: string) {
   const { money, period } = splitAmount(amount)
-  const body = { scope: { key: principal }, limits: { money: Number(money) }, period: DURATIONS[period] }
+  const body = {
+    scope: { key: principal },
+    limits: { money: Number(money) },
+    period: DURATIONS[period],
+    unpriced: 'refuse',
+  }
   const all = await fetchAll<Schemas['Budget']>('/v1/budgets', { limit: 200 })
   const isSame = (it: Schemas['Budget']) =>
     describeScope(it.scope) === describeScope(body.scope) &&
     it.limits?.money === body.limits.money &&
-    it.period === body.period
+    it.period === body.period &&
+    it.unpriced === body.unpriced
   if (all.some(isSame)) return undefined
   const name = freeName(
     toIdentifier(principal).slice(0, 120),

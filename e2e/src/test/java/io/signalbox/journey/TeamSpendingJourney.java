@@ -158,19 +158,31 @@ class TeamSpendingJourney {
   }
 
   @Test
-  void aRouteFallsBackFromAModelThatItsProviderRefusesAsUnknown() throws Exception {
+  void aModelThatItsProviderRefusesAsUnknownIsNoFaultOfTheRequest() throws Exception {
     String error = "{\"message\": \"The provided model identifier is invalid.\"}";
     MODEL.on("/retired", _ -> RecordingService.Said.json(400, error));
     admin
         .put(
             "/v1/providers/retired", "{kind: openai, baseUrl: '%s/retired'}".formatted(MODEL.url()))
         .expect(201);
+    MODEL.on("/down", _ -> RecordingService.Said.json(503, "{}"));
     admin
-        .put("/v1/model-routes/aged", "{models: [{model: retired/m}, {model: openai/gpt-5-mini}]}")
+        .put("/v1/providers/down", "{kind: openai, baseUrl: '%s/down'}".formatted(MODEL.url()))
         .expect(201);
+    String route = "{models: [%s], retries: 0, circuit: {failures: 1}}";
+    String request = "{model: %s, messages: [{role: user, content: a}]}";
     admin
-        .post("/v1/chat/completions", "{model: aged, messages: [{role: user, content: a}]}")
-        .expect(200);
+        .put(
+            "/v1/model-routes/aged",
+            route.formatted("{model: retired/m}, {model: down/m, order: 2}"))
+        .expect(201);
+    assertThat(admin.post("/v1/chat/completions", request.formatted("aged")).response().body())
+        .contains("down answered 503");
+    // The circuit stays closed, because the model may exist in another API of the provider.
+    admin.put("/v1/model-routes/lone", route.formatted("{model: retired/m}")).expect(201);
+    for (int i = 0; i < 2; i++) {
+      admin.post("/v1/chat/completions", request.formatted("lone")).expect(400);
+    }
 
     admin.put("/v1/agents/aged", "{model: retired/m}").expect(201);
     admin.post("/v1/agents/aged/sessions/a/messages", "{content: Hello}");
@@ -183,6 +195,41 @@ class TeamSpendingJourney {
             admin.get("/v1/runs/" + calls.at("/0/run").asText() + "/diagnosis").json().toString())
         .contains("has probably retired it")
         .doesNotContain("shorten");
+  }
+
+  @Test
+  void theRefusalOfACapIsInWordsAndItsRuleKeepsTheName() throws Exception {
+    team("desk", "models: ['openai/*'], allowances: {'service:desk/app': 0/month}");
+    JsonNode error =
+        ask(admin.keyFor("service:desk/app", ""), "dear", "a").expect(429).json().path("error");
+    assertThat(error.path("message").asText())
+        .contains("the cap of desk/app has a limit")
+        .doesNotContain("team:desk");
+    assertThat(error.path("rule").asText()).isEqualTo("budget:team:desk:service:desk:app:month");
+  }
+
+  @Test
+  void theErrorOfALeadsConditionNamesTheArgumentsOfItsTools() throws Exception {
+    String tool =
+        "{kind: http, description: R, risk: write, config: {url: '%s/refund'}, parameters: {type: object, properties: {amount: {}, order: {}}}}";
+    admin.put("/v1/tools/till.refund", tool.formatted(MODEL.url())).expect(201);
+    team("till", "leads: ['user:tia'], tools: [till.refund]");
+    Client lead = admin.keyFor("user:tia", "");
+    String path = "/v1/policies/team-till--large";
+    String policy = "{team: till, rules: [{effect: deny, tools: ['%s'], when: '%s'}]}";
+    String listed = "The rule's tools have arguments.amount, arguments.order.";
+
+    assertThat(
+            lead.put(path, policy.formatted("till.refund", "amount > 100")).problem(422).toString())
+        .contains("write arguments.amount.", listed);
+    assertThat(lead.put(path, policy.formatted("till.*", "amount > 100")).problem(422).toString())
+        .contains("write arguments.amount.")
+        .doesNotContain(listed);
+    assertThat(
+            lead.put(path, policy.formatted("till.refund", "arguments.amout > 100"))
+                .response()
+                .body())
+        .contains("did you mean 'amount'? " + listed);
   }
 
   @Test
@@ -294,7 +341,8 @@ class TeamSpendingJourney {
         .isEqualTo(1);
 
     ask(cy, "dear", "a").expect(200);
-    ask(cy, "dear", "b").expect(429);
+    assertThat(ask(cy, "dear", "b").expect(429).json().at("/error/message").asText())
+        .contains("the personal allowance in the team ads has a limit");
 
     team("ads", fields + ", allowances: {'user:cy': 2/month}");
     ask(cy, "dear", "c").expect(200);

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 
@@ -147,6 +148,12 @@ public final class ProblemException extends RuntimeException {
   public ProblemException restated(int otherStatus, String otherDetail) {
     return new ProblemException(otherStatus, code, otherDetail, errors, headers, extensions)
         .withMember(CODE_MEMBER, TextNode.valueOf(errorCodeId()));
+  }
+
+  /** Returns the same problem with each of its field errors changed. */
+  public ProblemException withErrors(UnaryOperator<ValidationError> change) {
+    return new ProblemException(
+        status, code, detail(), errors.stream().map(change).toList(), headers, extensions);
   }
 
   /** Adds an extension member to the document. */

@@ -29,11 +29,18 @@ public record BudgetNotice(
     UNPRICED
   }
 
+  /** Returns the words with which a sentence about the budget of this name begins. */
+  public static String subject(String budget) {
+    return TeamBudgets.describe(budget)
+        .map(it -> it.replaceFirst("^the", "The"))
+        .orElse("Budget " + budget);
+  }
+
   /** Returns a one-line summary, for example for the subject of an email. */
   public String headline() {
     return switch (kind) {
-      case THRESHOLD -> "Budget " + budget + " has reached its warning threshold";
-      case UNPRICED -> "Budget " + budget + " cannot count the cost of a model";
+      case THRESHOLD -> subject(budget) + " has reached its warning threshold";
+      case UNPRICED -> subject(budget) + " cannot count the cost of a model";
     };
   }
 }

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +25,9 @@ import java.util.stream.Stream;
 public final class TeamBudgets {
   private static final ZoneId UTC = ZoneId.of("UTC");
   private static final int MAX_NAMED_LEADS = 3;
+
+  private static final Pattern NAME =
+      Pattern.compile("team:(?<team>[^:]+)(:((?<member>member)|service:(?<service>.+)):[a-z]+)?");
 
   private TeamBudgets() {}
 
@@ -81,6 +86,21 @@ public final class TeamBudgets {
   /** Returns whether the budget was derived from a team, and is therefore not stored. */
   public static boolean isOfTeam(Budget budget) {
     return budget.name().startsWith(Team.KIND + ":");
+  }
+
+  /** Returns words for the budget of this name, if it was derived from a team. */
+  public static Optional<String> describe(String name) {
+    Matcher parts = NAME.matcher(name);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    String team = parts.group("team");
+    String service = parts.group("service");
+    if (service != null) {
+      return Optional.of("the cap of " + service.replace(':', '/'));
+    }
+    String kind = parts.group("member") == null ? "budget of" : "personal allowance in";
+    return Optional.of("the %s the team %s".formatted(kind, team));
   }
 
   private static String unit(String amount) {

@@ -119,10 +119,10 @@ final class BudgetLimitChecker {
       return Optional.empty();
     }
     String reason =
-        ("budget %s refuses the model %s because it has no price; run `signalbox models prices import FILE`, or add its price to"
+        ("%s refuses the model %s because it has no price; run `signalbox models prices import FILE`, or add its price to"
                 + " the provider (`signalbox models providers add NAME --price MODEL=IN/OUT`) or to"
                 + " signalbox.agents.models.prices. Also check that a provider of this name exists")
-            .formatted(budget.name(), bill.unpricedModel().get());
+            .formatted(describe(budget), bill.unpricedModel().get());
     return Optional.of(new Violation(ErrorCode.MODEL_NOT_PRICED, reason, Optional.empty()));
   }
 
@@ -135,12 +135,19 @@ final class BudgetLimitChecker {
     if (limit.isEmpty() || projected <= limit.get()) {
       return Optional.empty();
     }
-    String name = EvaluationRuns.describe(budget).orElse("budget " + budget.name());
+    String name = EvaluationRuns.describe(budget).orElseGet(() -> describe(budget));
     String period = QuotaAmountFormat.periodSuffix(budget);
     String reason =
         "%s has a limit of %s%s, and this call would bring the total to %s"
             .formatted(name, format.apply(limit.get()), period, format.apply(projected));
     return Optional.of(new Violation(ErrorCode.BUDGET_EXCEEDED, reason, retryAfter));
+  }
+
+  /** A team's own budget keeps its name, which is readable and which released clients may match. */
+  private static String describe(Budget budget) {
+    return TeamBudgets.describe(budget.name())
+        .filter(_ -> budget.scope().containsKey(Budget.KEY))
+        .orElse("budget " + budget.name());
   }
 
   /** Explains whether a smaller model call would fit. Only model calls reserve tokens. */

@@ -169,8 +169,15 @@ final class BudgetNoticeTracker {
       String period = QuotaAmountFormat.periodSuffix(budget);
       String advice = TeamBudgets.whomToAsk(budget).map(it -> " " + it).orElse("");
       String message =
-          "Budget %s has used %s%s. %s of %s%s.%s"
-              .formatted(budget.name(), amount, whose, threshold, limit, period, advice);
+          "%s has used %s%s. %s of %s%s.%s"
+              .formatted(
+                  BudgetNotice.subject(budget.name()),
+                  amount,
+                  whose,
+                  threshold,
+                  limit,
+                  period,
+                  advice);
       add(key, budget, value, Optional.empty(), message, now);
     }
   }
@@ -201,10 +208,13 @@ final class BudgetNoticeTracker {
     if (isNew(key)) {
       String counted = bill.hasEstimatedPrice() ? "at an estimated price" : "as free";
       String message =
-          ("The model %s has no price, so budget %s counts its calls %s. Import a price list, add its price to"
+          ("The model %s has no price, so %s counts its calls %s. Import a price list, add its price to"
                   + " the provider or to signalbox.agents.models.prices,"
                   + " or set the budget's field unpriced to refuse.")
-              .formatted(model, budget.name(), counted);
+              .formatted(
+                  model,
+                  TeamBudgets.describe(budget.name()).orElse("budget " + budget.name()),
+                  counted);
       add(key, budget, Optional.empty(), Optional.of(model), message, now);
     }
   }

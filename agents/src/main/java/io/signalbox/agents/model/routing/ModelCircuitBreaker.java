@@ -80,14 +80,15 @@ final class ModelCircuitBreaker {
 
   /**
    * Returns whether another caller's request would have failed too. Failures of one request, of a
-   * budget or of the gateway do not count. A 404 counts only if it is about the model.
+   * budget or of the gateway do not count. A 404 counts only if it is about the model. A 400 never
+   * counts, because a provider also answers so if only one of its APIs lacks the model.
    */
   static boolean isProviderFault(ProviderResult.Failed<?> failed) {
     ModelAnswer.Failed failure = failed.failure();
     return failed.contact().hasProvider()
         && (ModelFallbackRouter.isTransient(failure)
             || failure.status() == 401
-            || lacksModel(failed))
+            || (failure.status() == 404 && lacksModel(failed)))
         && !NOT_THE_PROVIDERS.contains(failure.errorCode())
         && !failed.overflowed()
         && !failure.wroteMalformedCall();

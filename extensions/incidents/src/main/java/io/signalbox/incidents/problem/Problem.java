@@ -12,6 +12,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.LowerCaseEnum;
 import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.policy.TaintAdvice;
+import io.signalbox.protocol.quota.TeamBudgets;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.runtime.storage.Sql;
 import java.math.BigDecimal;
@@ -192,7 +193,7 @@ public record Problem(
                       .map(it -> " (" + it + ")")
                       .orElse("");
           case DENIAL -> "is denied (" + cause + ")";
-          case LIMIT -> "reaches a limit (" + cause + ")";
+          case LIMIT -> "reaches a limit (" + describeLimit(cause) + ")";
           case FALLBACK -> "falls back to another model";
           case STUCK ->
               reason.equals(Trouble.Reason.TAINT_HOLD)
@@ -236,8 +237,15 @@ public record Problem(
       return extent + " " + ErrorCode.MODEL_NOT_FOUND.remedy();
     }
     return suspects.isEmpty()
-        ? extent + " Nothing changed in the gateway for these runs."
+        ? extent + " No change in the gateway explains it."
         : extent + " It began after " + String.join(" and ", suspects) + ".";
+  }
+
+  private static String describeLimit(String rule) {
+    return Optional.of(rule)
+        .filter(it -> it.startsWith("budget:"))
+        .flatMap(it -> TeamBudgets.describe(it.substring("budget:".length())))
+        .orElse(rule);
   }
 
   private String adviseOnHolds() {

@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.reference;
 
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Suppliers;
 import io.signalbox.http.core.ApiCall;
@@ -101,6 +102,16 @@ public record ReferenceChecker(
             ? linter.findWarnings(body, it -> findTool(call, it, given))
             : OutputSchemaWarnings.find(id.kind(), body);
     return Stream.concat(withoutRepeats(warnings), own.stream()).toList();
+  }
+
+  /** Adds the arguments of its rule's tools to an error about an unknown name in a condition. */
+  ValidationError withArguments(ApiCall call, JsonNode policy, ValidationError error) {
+    return Optional.of(error.pointer())
+        .filter(it -> it.matches("/rules/\\d+/when"))
+        .map(it -> policy.at(JsonPointer.compile(it).head()))
+        .flatMap(rule -> linter.suggestArguments(rule, it -> findTool(call, it, Map.of())))
+        .map(it -> new ValidationError(error.pointer(), error.message() + " " + it))
+        .orElse(error);
   }
 
   private JsonNode findTool(ApiCall call, String tool, Map<ResourceId, JsonNode> given) {

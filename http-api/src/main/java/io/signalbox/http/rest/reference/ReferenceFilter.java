@@ -101,8 +101,17 @@ public record ReferenceFilter(ReferenceChecker checker) {
                         : checker.check(call, Map.of(id, call.json())).getOrDefault(id, List.of());
                 Slip.refuse(ReferenceChecker.slipsOf(kind, call.json(), warnings));
               }
-              return join(endpoint.handler().handle(call));
+              return saveRule(call, endpoint.handler());
             }));
+  }
+
+  /** The catalog compiles a condition without knowing which tools its author may see. */
+  private ApiResponse saveRule(ApiCall call, HttpEndpoint.Handler save) {
+    try {
+      return join(save.handle(call));
+    } catch (ProblemException e) {
+      throw e.withErrors(it -> checker.withArguments(call, call.json(), it));
+    }
   }
 
   /** Returns the endpoint itself, unless it answers with a draft, which then gets its warnings. */

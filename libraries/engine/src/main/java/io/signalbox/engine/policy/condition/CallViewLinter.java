@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  */
 public final class CallViewLinter implements PolicyLinter {
   private static final int MAX_WARNINGS_PER_RULE = 10;
+  private static final int MAX_LISTED_ARGUMENTS = 20;
   private static final CallViewShape UNCHECKED = new CallViewShape.Unchecked();
   private static final Map<String, CallViewShape> VARIABLES = CallViewShape.ofVariables();
 
@@ -73,6 +74,21 @@ public final class CallViewLinter implements PolicyLinter {
     }
     policy.path("facts").forEachEntry((name, _) -> warnings.addAll(checkFact(policy, name, tools)));
     return warnings;
+  }
+
+  @Override
+  public Optional<String> suggestArguments(JsonNode rule, Function<String, JsonNode> tools) {
+    return CelCondition.readsUnknownName(rule.path("when").asText())
+            && argumentsOf(rule, tools) instanceof Fields(Map<String, CallViewShape> known)
+        ? Optional.of(listArguments(known.keySet()))
+        : Optional.empty();
+  }
+
+  private static String listArguments(Set<String> names) {
+    var listed = names.stream().limit(MAX_LISTED_ARGUMENTS).map(it -> "arguments." + it).toList();
+    int others = names.size() - listed.size();
+    return "The rule's tools have %s%s."
+        .formatted(String.join(", ", listed), others > 0 ? " and " + others + " more" : "");
   }
 
   /** A fact that limits the arguments, such as a balance, is usually moved by other calls. */
@@ -194,9 +210,13 @@ public final class CallViewLinter implements PolicyLinter {
         return UNCHECKED;
       }
       if (!fields.containsKey(field)) {
-        warnings.add(
-            "reads the field '%s', which does not exist; %s"
-                .formatted(field, remedy(field, fields.keySet())));
+        String remedy = remedy(field, fields.keySet());
+        // A guess may be wrong, and no manual lists the arguments of a tool.
+        boolean isGuess = SimilarNames.closest(field, fields.keySet(), 2).isPresent();
+        if (isGuess && owner.equals(variables.get("arguments"))) {
+          remedy += " " + listArguments(fields.keySet());
+        }
+        warnings.add("reads the field '%s', which does not exist; %s".formatted(field, remedy));
       }
       return fields.getOrDefault(field, UNCHECKED);
     }

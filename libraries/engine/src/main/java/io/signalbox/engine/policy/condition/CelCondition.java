@@ -167,13 +167,22 @@ final class CelCondition {
     }
   }
 
-  private static Optional<String> explainUnknownName(String text, Set<String> offered) {
+  /** Returns whether the text is well formed, but reads a name that no policy can have. */
+  static boolean readsUnknownName(String text) {
+    return findUnknownName(text, Set.of(CallFacts.NAME)).isPresent();
+  }
+
+  private static Optional<CelNavigableExpr> findUnknownName(String text, Set<String> offered) {
     Set<String> known = Sets.union(offered, Sets.union(VARIABLES.keySet(), TYPE_NAMES));
     return parse(text).stream()
         .flatMap(it -> CelNavigableExpr.fromExpr(it).allNodes())
         .filter(it -> it.getKind() == CelExpr.ExprKind.Kind.IDENT && !isLoopVariable(it))
         .filter(it -> !known.contains(it.expr().ident().name()))
-        .findFirst()
+        .findFirst();
+  }
+
+  private static Optional<String> explainUnknownName(String text, Set<String> offered) {
+    return findUnknownName(text, offered)
         .map(
             it ->
                 UnknownNameExplainer.explain(

@@ -109,6 +109,6 @@ class CallViewLinterTest {
         .containsExactly(
             "is missing, and the tool requires it",
             "is not a parameter of the tool; did you mean 'number'?",
-            "reads the field 'ordr', which does not exist; did you mean 'order'?");
+            "reads the field 'ordr', which does not exist; did you mean 'order'? The rule's tools have arguments.order.");
   }
 }
