@@ -12,6 +12,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.LowerCaseEnum;
 import io.signalbox.protocol.audit.RefusalQueue;
 import io.signalbox.protocol.policy.TaintAdvice;
+import io.signalbox.protocol.quota.TeamBudgets;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.runtime.storage.Sql;
 import java.math.BigDecimal;
@@ -192,7 +193,7 @@ public record Problem(
                       .map(it -> " (" + it + ")")
                       .orElse("");
           case DENIAL -> "is denied (" + cause + ")";
-          case LIMIT -> "reaches a limit (" + cause + ")";
+          case LIMIT -> "reaches a limit (" + describeLimit(cause) + ")";
           case FALLBACK -> "falls back to another model";
           case STUCK ->
               reason.equals(Trouble.Reason.TAINT_HOLD)
@@ -232,9 +233,19 @@ public record Problem(
                 "Affected calls at its start: %d of %d."
                     .formatted(onset.affected(), onset.calls()));
     var suspects = evidence.suspects().stream().map(SuspectFinder.Change::describe).toList();
+    if (suspects.isEmpty() && reason.code().equals(ErrorCode.MODEL_NOT_FOUND.id())) {
+      return extent + " " + ErrorCode.MODEL_NOT_FOUND.remedy();
+    }
     return suspects.isEmpty()
-        ? extent + " Nothing changed in the gateway for these runs."
+        ? extent + " No change in the gateway explains it."
         : extent + " It began after " + String.join(" and ", suspects) + ".";
+  }
+
+  private static String describeLimit(String rule) {
+    return Optional.of(rule)
+        .filter(it -> it.startsWith("budget:"))
+        .flatMap(it -> TeamBudgets.describe(it.substring("budget:".length())))
+        .orElse(rule);
   }
 
   private String adviseOnHolds() {
