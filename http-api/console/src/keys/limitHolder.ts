@@ -1,5 +1,6 @@
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import type { Schemas } from '../api/gateway'
 import { fetchAll } from '../api/lists'
+import { asSeen, NEW, saveResource } from '../api/save'
 import { describeScope } from '../operate/budgets'
 import { splitAmount } from '../teams/amounts'
 import { changeTeam, type Team } from '../teams/team'
@@ -12,7 +13,7 @@ export async function limitHolder(principal: string, team: Team | undefined, amo
   if (!team) return amount && saveBudget(principal, amount)
   const joins = principal.startsWith('user:') && !(await isMember(principal, team.name))
   if (!joins && !amount) return undefined
-  return changeTeam(team.name, ({ members, allowances }) => ({
+  return changeTeam(asSeen(team), ({ members, allowances }) => ({
     members: joins ? [...new Set([...members, principal])] : members,
     allowances: amount ? { ...allowances, [principal]: amount } : allowances,
   }))
@@ -44,5 +45,5 @@ async function saveBudget(principal: string, amount: string) {
     toIdentifier(principal).slice(0, 120),
     all.map((it) => it.name),
   )
-  return unwrap(gateway.PUT('/v1/budgets/{name}', { params: { path: { name } }, body: body as Schemas['Budget'] }))
+  return saveResource('/v1/budgets/{name}', { params: { path: { name } }, body: body as Schemas['Budget'] }, NEW)
 }
