@@ -7,6 +7,7 @@ import { formJourneys } from './forms.mjs'
 import { approvalJourneys } from './approvals.mjs'
 import { keyboard, mouse } from './input.mjs'
 import { linkJourneys } from './links.mjs'
+import { listJourneys } from './lists.mjs'
 import { pageJourneys } from './pages.mjs'
 import { administrationJourneys } from './administration.mjs'
 import { connectionJourneys } from './connections.mjs'
@@ -60,6 +61,6 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
   // Each of these runs in one tier.
   const groups = long
     ? [[crashJourneys, keyboard], [suiteJourneys, mouse], [evaluationJourneys, keyboard], [administrationJourneys, keyboard], [formJourneys, mouse], [connectionJourneys, mouse], [teamJourneys, mouse]]
-    : [[toolJourneys, mouse], [crewJourneys, keyboard], [conversationJourneys, keyboard]]
+    : [[toolJourneys, mouse], [crewJourneys, keyboard], [conversationJourneys, keyboard], [listJourneys, mouse]]
   for (const [journeys, user] of groups) for (const [title, journey] of Object.entries(journeys)) go(title, journey, user)
 })

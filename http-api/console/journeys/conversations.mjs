@@ -57,7 +57,7 @@ export const conversationJourneys = {
     await user.press(page, 'link', 'List calls')
     await page.getByRole('button', { name: 'Clear filters' }).waitFor()
     await page.goto(`${env.url}/runs?q=${run}`)
-    await page.getByRole('listitem').filter({ hasText: /admin.*\$0\.0032/ }).getByRole('link').click()
+    await page.getByRole('row').filter({ hasText: /admin.*\$0\.0032/ }).getByRole('link').click()
     await user.press(page, 'button', 'Unfold all')
     await page.getByRole('cell', { name: 'Kettle' }).waitFor()
     await env.request('DELETE', `/jobs/${name}`)

@@ -80,7 +80,7 @@ describe('the inbox in a browser', { skip }, () => {
 
     await page.keyboard.press('/')
     await page.keyboard.type('garcia w-111')
-    await page.getByText('2 found').waitFor()
+    await page.getByText('2 requests', { exact: true }).waitFor()
     assert.deepEqual(await rows(page).locator('b').allInnerTexts(), ['Refund order W-1119', 'Refund order W-1112'])
     await page.keyboard.press('Escape')
     await rows(page).nth(49).waitFor()
@@ -207,7 +207,7 @@ describe('the inbox in a browser', { skip }, () => {
       await page.keyboard.press('/')
       await page.keyboard.type(words)
       await page.keyboard.press('Enter')
-      await page.getByText(/^[12] found/).waitFor()
+      await page.getByText(/^(1 request|2 requests)$/).waitFor()
     }
     for (const leaveOpenRequest of [
       () => search('W-7002'),
@@ -223,7 +223,8 @@ describe('the inbox in a browser', { skip }, () => {
     await search('W-700')
     await page.keyboard.press('/')
     await page.keyboard.press('Escape')
-    await page.getByText(/^\d+ found/).waitFor({ state: 'detached' })
+    await page.waitForURL((url) => !url.searchParams.has('q'))
+    await rows(page).first().waitFor()
     for (const key of ['a', 'Enter']) await page.keyboard.press(key)
     await page.getByRole('article').getByRole('status').waitFor()
     const votes = {}

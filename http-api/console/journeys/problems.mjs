@@ -24,12 +24,12 @@ export const problemJourneys = {
   async 'the home page leads to a problem with its suspect, examples and customers'({ env, page }) {
     await page.goto(env.url)
     await page.getByRole('heading', { level: 1, name: 'Two problems are open' }).waitFor()
-    await card(page, 'Open problems').getByText('12 runs to repair').waitFor()
-    await card(page, 'Runs to repair').getByText('1 run to repair').waitFor()
+    await card(page, 'Open problems').getByRole('cell', { name: '12 runs', exact: true }).waitFor()
+    await card(page, 'Runs to repair').getByRole('cell', { name: '1 run', exact: true }).waitFor()
     await assertAccessibleAtBothWidths(page, 'problems-home')
     await user.press(page, 'link', /^returns:/)
     await page
-      .getByRole('listitem')
+      .getByRole('row')
       .getByText(/“returns” changed from version 1 to 2. This is the suspect/)
       .waitFor()
     await page.locator('[data-sign="+"]', { hasText: 'with a leading #' }).waitFor()
@@ -49,7 +49,8 @@ export const problemJourneys = {
 
   async 'a problem is muted, resolved and reopened, and lists its runs'({ env, page }) {
     await page.goto(`${env.url}/problems`)
-    const row = page.getByRole('listitem').filter({ hasText: 'payout:' })
+    const row = page.getByRole('row').filter({ hasText: 'payout:' })
+    await row.getByText('Failing').waitFor()
     await row.getByText(/The token has expired/).waitFor()
     await row.getByText('Nobody was told').waitFor()
     await page.getByText('lena@example.com and 11 other customers').waitFor()
@@ -65,7 +66,11 @@ export const problemJourneys = {
       await page.locator('[data-pending]').first().waitFor({ state: 'hidden' })
     }
     await user.press(page, 'link', '12 runs')
-    await page.locator('[aria-setsize="12"]', { hasText: 'Chat with Returns' }).first().waitFor()
+    await page.getByRole('status').getByText('12 runs', { exact: true }).waitFor()
+    await page
+      .getByRole('row', { name: /^Chat with Returns/ })
+      .first()
+      .waitFor()
     await assertAccessible(page, 'problem-runs')
   },
 
@@ -112,6 +117,14 @@ export const problemJourneys = {
       shop.effects.slice(earlier).sort(),
       CUSTOMERS.map((_, index) => `/bank.pay ${58_200 + index}`).slice(1),
     )
+    await page.goto(`${env.url}/problems?orderBy=-runs`)
+    await page.getByRole('row', { name: /payout:.*Repaired/ }).waitFor()
+    await page.getByRole('row', { name: /^returns:.*Failing/ }).waitFor()
+    await assertAccessible(page, 'problems-repaired')
+    const { items, total } = await env.request('GET', '/v1/problems?orderBy=runs&count=true')
+    const runs = items.map((it) => it.runs)
+    assert.deepEqual([runs, total], [runs.toSorted((a, b) => a - b), items.length])
+    assert.equal((await env.request('GET', '/v1/problems?count=true&limit=1')).total, total)
   },
 
   async 'a phrase or an order number finds a chat, whose run names its agent and customer'({ env, page }) {
@@ -188,7 +201,7 @@ export const problemJourneys = {
       }
       await until('the team is told', () => notices.length > 0)
       await page.goto(`${env.url}/problems?team=sellers`)
-      await page.getByText('6 runs to repair').waitFor()
+      await page.getByRole('cell', { name: '6 runs', exact: true }).waitFor()
       await user.press(page, 'link', /bonus.*rebate|rebate.*bonus/)
       await page.getByText('Channel sellers-alerts', { exact: true }).waitFor()
       await assertAccessibleAtBothWidths(page, 'problem-outage')

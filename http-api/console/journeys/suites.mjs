@@ -257,7 +257,8 @@ export const suiteJourneys = {
     const rows = page.getByRole('region', { name: 'Runs' }).getByRole('link')
     await rows.filter({ hasText: `${name}.job` }).waitFor()
     assert.equal(await rows.filter({ hasText: /^(Trial|Model comparison)/ }).count(), 0)
-    await user.press(page, 'button', 'Trials are hidden')
+    await user.press(page, 'button', 'More filters')
+    await page.getByLabel('Show trials').press('Space')
     await rows.filter({ hasText: `Model comparison: ${name}/small` }).waitFor()
     assert.equal(shop.requests.length, 3)
   },

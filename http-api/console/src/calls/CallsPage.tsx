@@ -1,24 +1,32 @@
+import { useQuery } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
-import { gateway, unwrap } from '../api/gateway'
+import { read } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
 import { cost, count } from '../conversation/usage'
-import { usePages } from '../operate/usePages'
 import { ContentResults } from '../search/ContentResults'
 import { useContentSearch } from '../search/useContentSearch'
+import { ChoiceFilter, List, PeriodFilter } from '../ui/List'
+import { byAmount } from '../ui/listState'
+import { Picker } from '../ui/Picker'
 import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
-import { Card, Table, type Column } from '../ui/Table'
+import type { Column } from '../ui/Table'
 import { span, timestamp } from '../ui/time'
-import { useAddress } from '../ui/useAddress'
-import { CallFilters } from './CallFilters'
+import { useListAddress, useListRows, type ListAddress } from '../ui/useListRows'
+import { OwnerFilters } from '../usage/OwnerFilters'
 import css from './Calls.module.css'
-import { FILTER_NAMES, toQuery } from './filters'
+import { toQuery } from './filters'
 import { describeCost, describeStatus, type ModelCall } from './status'
 
 const POLL_INTERVAL_MS = 3_000
 
+const STATUSES: Record<string, string> = {
+  200: 'Succeeded', 400: 'Invalid request (400)', 403: 'Refused (403)', 429: 'Rate or budget limit (429)', 499: 'Cancelled (499)',
+  502: 'Provider error (502)', 504: 'Timed out (504)', 598: 'Lost in a crash (598)', failed: 'Failed, for any reason',
+}
+
 const COLUMNS: Column<ModelCall>[] = [
-  { name: 'Call', wraps: true, show: ({ id, startedAt, preview }) => (
+  { name: 'Call', wraps: true, sorting: byAmount('startedAt', 'Newest', 'Oldest'), show: ({ id, startedAt, preview }) => (
     <><Link to="/calls/$id" params={{ id }} className="nowrap">{timestamp(startedAt)}</Link>{preview && <p className={css.prompt}>{preview}</p>}</>
   ) },
   { name: 'Caller', wraps: true, show: ({ caller, team, endUser, agent }) => (
@@ -26,20 +34,22 @@ const COLUMNS: Column<ModelCall>[] = [
   ) },
   { name: 'Model', wraps: true, show: ({ model, requestedModel }) => <div>{model}{!model.endsWith(requestedModel) && <p className="quiet">requested as {requestedModel}</p>}</div> },
   { name: 'Status', show: (call) => <div><StatusBadge {...describeStatus(call)} small />{call.errorCode && <p className={`quiet ${css.code}`}>{call.errorCode}</p>}</div> },
-  { name: 'Tokens in', figures: true, show: ({ inputTokens, cachedInputTokens }) => <div>{inputTokens > 0 ? count(inputTokens) : '–'}{cachedInputTokens > 0 && <p className={`quiet ${css.note}`}>{count(cachedInputTokens)} cached</p>}</div> },
-  { name: 'Tokens out', figures: true, show: ({ outputTokens }) => (outputTokens > 0 ? count(outputTokens) : '–') },
-  { name: 'Cost', figures: true, show: (call) => <div className={css.note}>{describeCost(call, cost)}</div> },
-  { name: 'Latency', figures: true, show: ({ latencyMs }) => span(latencyMs) },
+  { name: 'Tokens in', figures: true, sorting: byAmount('inputTokens', 'Most tokens in', 'Fewest tokens in'), show: ({ inputTokens, cachedInputTokens }) => <div>{inputTokens > 0 ? count(inputTokens) : '–'}{cachedInputTokens > 0 && <p className={`quiet ${css.note}`}>{count(cachedInputTokens)} cached</p>}</div> },
+  { name: 'Tokens out', figures: true, sorting: byAmount('outputTokens', 'Most tokens out', 'Fewest tokens out'), show: ({ outputTokens }) => (outputTokens > 0 ? count(outputTokens) : '–') },
+  { name: 'Cost', figures: true, sorting: byAmount('costMicros', 'Costliest', 'Cheapest'), show: (call) => <div className={css.note}>{describeCost(call, cost)}</div> },
+  { name: 'Latency', figures: true, sorting: byAmount('latencyMs', 'Slowest', 'Fastest'), show: ({ latencyMs }) => span(latencyMs) },
 ]
 
 /** The log of all model calls: those of clients, jobs, workflows, agents and crews. */
 export default function CallsPage() {
-  const [filters, change] = useAddress(FILTER_NAMES)
+  const address = useListAddress()
+  const filters = address.values
   const may = usePermissions()
-  const calls = usePages(['/v1/model-calls', filters], (cursor, signal) =>
-    unwrap(gateway.GET('/v1/model-calls', { params: { query: { ...toQuery(filters), limit: 25, cursor } }, signal })), POLL_INTERVAL_MS)
+  const calls = useListRows('/v1/model-calls', toQuery(filters), POLL_INTERVAL_MS)
+  const seen = [filters.status ?? '200', ...calls.rows.map(({ status }) => String(status))]
+  const statuses = { ...Object.fromEntries(seen.map((status) => [status, `Failed (${status})`])), ...STATUSES }
   const content = useContentSearch(filters.id ?? '', filters)
-  const empty = Object.keys(filters).length > 0
+  const empty = Object.keys(filters).some((name) => name !== 'orderBy')
     ? 'No call that you may see matches these filters.'
     : <>There is no call that you may see. <Link to="/playground">Make a first call in the playground.</Link></>
   const lead = (
@@ -51,11 +61,21 @@ export default function CallsPage() {
   )
   return (
     <Page title="Calls" lead={lead}>
-      <CallFilters filters={filters} calls={calls.rows} onChange={change} onSearch={content.start} />
-      <ContentResults search={content} />
-      <Card title={filters.run ? `Calls of the run ${filters.run}` : filters.id ? 'Calls with this ID' : 'Newest first'}>
-        <Table label="Model calls" columns={COLUMNS} rows={calls.rows} of={({ id }) => id} more={calls.more} empty={calls.ready ? empty : 'Loading …'} />
-      </Card>
+      <List label="Model calls" noun="call" address={address} list={calls} usualOrder="-startedAt" empty={empty}
+        layout={{ columns: COLUMNS, of: ({ id }) => id }}
+        search={{ name: 'id', label: 'Search calls', placeholder: 'Phrase, number or ID', submit: content.start }}
+        filters={{ names: ['status'], fields: <ChoiceFilter address={address} name="status" label="Status" none="Any status" options={statuses} /> }}
+        moreFilters={<><OwnerFilters filters={filters} onChange={address.change} /><ThreadFilter address={address} /><PeriodFilter address={address} /></>}
+        describe={(name, value) => (name === 'status' ? statuses[value] : undefined)}>
+        <ContentResults search={content} />
+      </List>
     </Page>
   )
+}
+
+/** Offers the newest threads, and accepts any ID or name. */
+function ThreadFilter({ address: { values, change } }: { address: ListAddress }) {
+  const threads = useQuery({ ...read('/v1/threads', { query: { limit: 30 } }), retry: false, staleTime: 30_000 }).data?.items ?? []
+  const options = threads.map(({ id, name, preview, caller }) => ({ value: id, label: name ?? preview ?? id.slice(0, 8), description: caller }))
+  return <Picker label="Thread" placeholder="Any" allowCustom options={options} value={values.thread ?? ''} onChange={(thread) => change({ thread })} />
 }

@@ -7,7 +7,3 @@ export type Filters = Partial<Record<(typeof FILTER_NAMES)[number], string>>
 export function toQuery({ status, ...others }: Filters) {
   return { ...others, ...(status === 'failed' ? { failed: true } : status ? { status: Number(status) } : {}) }
 }
-
-/** Converts between a timestamp and the value of a `datetime-local` field, which is in the browser's time zone. */
-export const toLocalTime = (at?: string): string => (Number.isNaN(Date.parse(at ?? '')) ? '' : new Date(at!).toLocaleString('sv').replace(' ', 'T').slice(0, 16))
-export const fromLocalTime = (value: string): string | undefined => (/^[1-9]\d{3}-/.test(value) ? new Date(value).toISOString() : undefined)

@@ -1,31 +1,48 @@
 import { Link } from '@tanstack/react-router'
-import { useEffect, useRef, type KeyboardEvent } from 'react'
-import { formatTotal } from '../api/reads'
+import { useEffect, useRef, type KeyboardEvent, type ReactNode } from 'react'
 import { listedTitle, name, requestDetails, summarizeArguments, type Approval } from '../pages/decision'
-import { Button } from '../ui/Button'
 import { Check, Stop } from '../ui/icons'
 import { withVisibleCodes } from '../ui/invisible'
-import { Notice } from '../ui/Notice'
+import { List } from '../ui/List'
+import { byAmount } from '../ui/listState'
 import { useNow } from '../ui/now'
-import { countOf } from '../ui/quantities'
 import { moment, span } from '../ui/time'
+import type { ListAddress } from '../ui/useListRows'
 import css from './Inbox.module.css'
 import type { Inbox } from './useInbox'
+import { focusOn } from './useShortcuts'
 
 const MINUTE = 60_000
 const SOON = 60 * MINUTE
+const MAX_SEARCH_LENGTH = 200
 
-/** Lists the loaded approvals. The list is one stop of the Tab key, and the arrow keys move within it. */
-export function InboxList({
-  inbox,
-  isHistory,
-  words,
-}: {
-  inbox: Inbox
-  isHistory: boolean
-  words: string | undefined
-}) {
-  const { id, items, firstPage } = inbox
+/** The waiting or decided approvals, beside the one that is open. */
+export function InboxList({ inbox, isHistory, address }: { inbox: Inbox; isHistory: boolean; address: ListAddress }) {
+  const { orders } = byAmount(isHistory ? 'votedAt' : 'requestedAt', 'Newest', 'Oldest')
+  const empty = isHistory ? 'You have not decided any requests yet.' : 'No approvals are waiting for your decision.'
+  return (
+    <List
+      label="Approvals"
+      noun="request"
+      address={address}
+      list={inbox.list}
+      usualOrder={isHistory ? '-votedAt' : 'Most urgent first'}
+      layout={{ orders, beside: (more) => <Rows inbox={inbox}>{more}</Rows> }}
+      search={{
+        name: 'q',
+        label: 'Search',
+        placeholder: 'Search titles, people and values',
+        maxLength: MAX_SEARCH_LENGTH,
+        leave: focusOn('[data-shortcut=list]'),
+      }}
+      describe={(filter) => (filter === 'q' ? undefined : false)}
+      empty={address.values.q ? 'No request matches this search.' : empty}
+    />
+  )
+}
+
+/** The rows are one stop of the Tab key, and the arrow keys move among them. */
+function Rows({ inbox: { id, items }, children }: { inbox: Inbox; children: ReactNode }) {
   const list = useRef<HTMLDivElement>(null)
   const tabStop = items.some((it) => it.id === id) ? id : items[0]?.id
   useEffect(() => {
@@ -36,40 +53,28 @@ export function InboxList({
     const top = row.offsetTop - box.scrollTop
     if (top < 0 || top + row.offsetHeight > box.clientHeight) box.scrollTop = row.offsetTop - box.clientHeight / 3
   }, [id])
-  const empty = isHistory ? 'You have not decided any requests yet.' : 'No approvals are waiting for your decision.'
   return (
-    <>
-      <p role="status" className={css.note}>
-        {!inbox.isLoaded
-          ? 'Loading …'
-          : words && firstPage
-            ? `${formatTotal(firstPage)} found`
-            : items.length === 0 && !inbox.more && empty}
-      </p>
-      {inbox.error && <Notice>This list may be out of date. {inbox.error.message}</Notice>}
-      {inbox.unreadable > 0 && <Notice>{countOf(inbox.unreadable, 'stored request')} cannot be read.</Notice>}
-      <div ref={list} tabIndex={-1} data-shortcut="list" className={css.scroll}>
-        <ul className={css.list}>
-          {items.map((it) => (
-            <li key={it.id}>
-              <Link
-                to="/approvals/$id"
-                params={{ id: it.id }}
-                search={true}
-                preload={false}
-                tabIndex={it.id === tabStop ? 0 : -1}
-                data-approval={it.id}
-                data-current={it.id === id || undefined}
-                onKeyDown={moveFocus}
-              >
-                <Row approval={it} />
-              </Link>
-            </li>
-          ))}
-        </ul>
-        {inbox.more && <Button onPress={inbox.more}>Show more</Button>}
-      </div>
-    </>
+    <div ref={list} tabIndex={-1} data-shortcut="list" className={css.scroll}>
+      <ul className={css.list}>
+        {items.map((it) => (
+          <li key={it.id}>
+            <Link
+              to="/approvals/$id"
+              params={{ id: it.id }}
+              search={true}
+              preload={false}
+              tabIndex={it.id === tabStop ? 0 : -1}
+              data-approval={it.id}
+              data-current={it.id === id || undefined}
+              onKeyDown={moveFocus}
+            >
+              <Row approval={it} />
+            </Link>
+          </li>
+        ))}
+      </ul>
+      {children}
+    </div>
   )
 }
 

@@ -1,7 +1,9 @@
-import { useInfiniteQuery } from '@tanstack/react-query'
+import { useQuery } from '@tanstack/react-query'
 import { useEffect, useState } from 'react'
-import { load } from '../api/gateway'
+import { myApprovals } from '../api/reads'
 import type { Approval } from '../pages/decision'
+import type { ListValues } from '../ui/listState'
+import { useListRows } from '../ui/useListRows'
 
 const POLL_INTERVAL_MS = 10_000
 
@@ -11,21 +13,23 @@ const keyOf = ({ id, requestedAt, argumentsHash }: Approval) => `${id} ${request
 export type Inbox = ReturnType<typeof useInbox>
 
 /** Loads the user's waiting or decided approvals, and finds the neighbours of the one that is open. */
-export function useInbox(isHistory: boolean, q: string | undefined, chosen: string | undefined) {
-  const query = isHistory ? { decidedByMe: true, q } : { mine: true, q }
-  const pages = useInfiniteQuery({
-    queryKey: ['/v1/approvals', 'pages', query],
-    queryFn: ({ pageParam: cursor, signal }) =>
-      load('/v1/approvals', { query: { ...query, cursor, count: !!q && !cursor } }, signal),
-    initialPageParam: undefined as string | undefined,
-    getNextPageParam: ({ nextCursor }) => nextCursor,
-    refetchInterval: POLL_INTERVAL_MS,
-    throwOnError: (_, { state }) => state.data === undefined,
-  })
+export function useInbox(isHistory: boolean, { q, orderBy }: ListValues, chosen: string | undefined) {
+  // The navigation's badge has counted the whole inbox, and the list shows the same number.
+  const badge = useQuery(myApprovals).data
+  const usesBadge = !isHistory && !q
+  const query = {
+    [isHistory ? 'decidedByMe' : 'mine']: true,
+    q,
+    orderBy,
+    limit: 50,
+    ...(usesBadge && { count: false }),
+  }
+  const list = useListRows('/v1/approvals', query, POLL_INTERVAL_MS)
+  const total =
+    usesBadge && list.total && badge ? { count: badge.total ?? 0, isExact: badge.totalIsExact !== false } : list.total
   // The list follows a decision after a moment, and must not offer its request again until then.
   const [decided, setDecided] = useState<string[]>([])
-  const loaded = pages.data?.pages.flatMap(({ items }) => items) ?? []
-  const items = isHistory ? loaded : loaded.filter((it) => !decided.includes(keyOf(it)))
+  const items = isHistory ? list.rows : list.rows.filter((it) => !decided.includes(keyOf(it)))
 
   // Without a choice, the first request stays open even if a more urgent one arrives while the user reads it.
   const [first, setFirst] = useState<string>()
@@ -37,31 +41,27 @@ export function useInbox(isHistory: boolean, q: string | undefined, chosen: stri
   const [position, setPosition] = useState(0)
   if (index >= 0 && index !== position) setPosition(index)
 
-  // Another search starts from its first result.
-  const [searched, setSearched] = useState(q)
-  if (q !== searched) {
-    setSearched(q)
+  // Another search or order starts from its first result.
+  const [searched, setSearched] = useState(`${orderBy} ${q}`)
+  if (`${orderBy} ${q}` !== searched) {
+    setSearched(`${orderBy} ${q}`)
     setFirst(undefined)
     setPosition(0)
   }
   const following = items[index >= 0 ? index + 1 : position]
 
-  const { hasNextPage, isFetching, isError, fetchNextPage } = pages
-  const needsMore = !following && hasNextPage && !isFetching && !isError
+  const { more, isFetching, error } = list
+  const needsMore = !following && !isFetching && !error
   useEffect(() => {
-    if (needsMore) void fetchNextPage()
-  }, [needsMore, fetchNextPage])
+    if (needsMore) more?.()
+  }, [needsMore, more])
 
   return {
     id,
     items,
-    isLoaded: !!pages.data,
-    error: pages.error,
-    firstPage: pages.data?.pages[0],
-    unreadable: pages.data?.pages.flatMap((it) => it.unreadable ?? []).length ?? 0,
+    list: { ...list, rows: items, total },
     previous: items[(index >= 0 ? index : position) - 1],
-    next: following ?? (hasNextPage ? undefined : items.find((it) => it.id !== id)),
-    more: hasNextPage ? () => void fetchNextPage() : undefined,
+    next: following ?? (more ? undefined : items.find((it) => it.id !== id)),
     markDecided: (approval: Approval) => setDecided((all) => [...all, keyOf(approval)]),
   }
 }

@@ -1,7 +1,7 @@
 import { useLocation, useNavigate } from '@tanstack/react-router'
 import { useState, type FormEvent } from 'react'
 import { Label, Text, TextArea, TextField } from 'react-aria-components'
-import { fromLocalTime, toLocalTime } from '../calls/filters'
+import { fromLocalTime, toLocalTime } from '../ui/time'
 import { Button } from '../ui/Button'
 import { Page } from '../ui/Shell'
 import { Card, Toolbar } from '../ui/Table'

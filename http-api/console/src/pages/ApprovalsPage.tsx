@@ -14,9 +14,8 @@ import { useInbox } from '../inbox/useInbox'
 import { focusOn, useShortcuts } from '../inbox/useShortcuts'
 import { describeLoss } from '../run/loss'
 import { Button, ButtonLink } from '../ui/Button'
-import { SearchBox } from '../ui/SearchBox'
 import { Page } from '../ui/Shell'
-import { useAddress } from '../ui/useAddress'
+import { useListAddress } from '../ui/useListRows'
 import { isGrantable, next, type Approval } from './decision'
 import { Delegate, StandingGrant } from './ApprovalDialogs'
 import { ApprovalForm } from './ApprovalForm'
@@ -24,11 +23,10 @@ import { AWAITING_APPROVAL } from './statusFilter'
 
 /** Lists are eventually consistent, so they are refetched this many milliseconds after a decision. */
 const LIST_REFRESH_DELAY_MS = 1_500
-const MAX_SEARCH_LENGTH = 200
 
 export default function ApprovalsPage() {
   const chosen = (useParams({ strict: false }) as { id?: string }).id
-  const [{ run, view }] = useAddress(['run', 'view'])
+  const { run, view } = useListAddress().values
   const waiting = useSuspenseQuery({ ...myApprovals, refetchInterval: 10_000 }).data
   const viewer = useViewer()
   const may = usePermissions()
@@ -53,8 +51,9 @@ export default function ApprovalsPage() {
 }
 
 function Requests({ chosen, isHistory }: { chosen: string | undefined; isHistory: boolean }) {
-  const [{ run, q }, change] = useAddress(['run', 'view', 'q'])
-  const inbox = useInbox(isHistory, q, chosen)
+  const address = useListAddress()
+  const { run, q } = address.values
+  const inbox = useInbox(isHistory, address.values, chosen)
   const id = run ? chosen : inbox.id
   const may = usePermissions()
   const navigate = useNavigate()
@@ -85,8 +84,7 @@ function Requests({ chosen, isHistory }: { chosen: string | undefined; isHistory
   return (
     <div className={css.pair}>
       <nav aria-label={isHistory ? 'Decided approvals' : 'Pending approvals'} className={css.side}>
-        <SearchBox label="Search" placeholder="Search titles, people and values" words={q ?? ''} find={(words) => change({ q: words.slice(0, MAX_SEARCH_LENGTH) })} leave={focusOn('[data-shortcut=list]')} />
-        <InboxList inbox={inbox} isHistory={isHistory} words={q} />
+        <InboxList inbox={inbox} isHistory={isHistory} address={address} />
         {may('run:read') && <p className={css.note}><Link to="/runs" search={AWAITING_APPROVAL as never}>List runs awaiting approval</Link></p>}
         {inbox.items.length > 0 && <p className={css.keys}><kbd>j</kbd> <kbd>k</kbd> next and previous, <kbd>/</kbd> search,<br /><kbd>a</kbd> go to Approve, <kbd>r</kbd> go to Reason</p>}
       </nav>

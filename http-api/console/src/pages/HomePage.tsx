@@ -63,9 +63,9 @@ export default function HomePage() {
   const isNew = offersModels && latest?.length === 0
   const problems = useOpenProblems()
   const unfinished = useOtherUnfinished()
-  const open = problems.items.length
+  const open = problems.total
   const pending = questions.length > 0 && `${formatTotal(approvals.data)} ${questions.length === 1 ? 'approval is' : 'approvals are'} waiting for you`
-  const title = open > 0 ? `${problems.hasMore ? 'More than ' : ''}${number(open)} ${open === 1 ? 'problem is' : 'problems are'} open`
+  const title = open > 0 ? `${number(open)} ${open === 1 ? 'problem is' : 'problems are'} open`
     : pending ? pending
     : needsAttention || unfinished.length > 0 ? 'Some runs need attention'
     : awaitsConnection ? 'A connection is needed'

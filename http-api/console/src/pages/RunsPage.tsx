@@ -1,136 +1,220 @@
-import { useInfiniteQuery, useQuery } from '@tanstack/react-query'
-import { Link, useNavigate, useSearch } from '@tanstack/react-router'
-import { useWindowVirtualizer } from '@tanstack/react-virtual'
-import { lazy, Suspense, useEffect, useLayoutEffect, useRef, useState } from 'react'
-import { ToggleButton, ToggleButtonGroup } from 'react-aria-components'
-import { gateway, read, unwrap, type Schemas } from '../api/gateway'
-import { summary, type Summary } from '../api/reads'
+import { useQuery } from '@tanstack/react-query'
+import { Link } from '@tanstack/react-router'
+import { lazy, Suspense } from 'react'
+import { read } from '../api/gateway'
+import { formatTotal, myApprovals, summary, type Summary } from '../api/reads'
+import { cost } from '../conversation/usage'
+import { CheckInput, SelectInput } from '../forms/inputs'
 import { useOpenProblems } from '../problems/queries'
 import { ContentResults } from '../search/ContentResults'
 import { useContentSearch } from '../search/useContentSearch'
-import { useAffectedRuns } from './AffectedRuns'
 import { caseSearchOf } from '../suites/sources'
-import { StatusBadge, type State } from '../ui/StatusBadge'
-import { RunLine } from '../ui/RunLine'
-import { isJobId, REPLAY_LABEL } from '../ui/runs'
-import { SearchBox } from '../ui/SearchBox'
+import { List, PeriodFilter } from '../ui/List'
+import { byAmount } from '../ui/listState'
+import { countOf } from '../ui/quantities'
+import { RunDuration, RunName, RunProgress, RunStart } from '../ui/RunLine'
+import { isJobId, REPLAY_LABEL, type Line } from '../ui/runs'
 import { Page } from '../ui/Shell'
+import type { Column } from '../ui/Table'
+import { useListAddress, useListRows, type ListAddress } from '../ui/useListRows'
+import { heading } from '../workflow/names'
+import { workflows } from '../workflows/list'
+import { useAffectedRuns } from './AffectedRuns'
 import { NoRuns } from './NoRuns'
-import { RunFilters, normalizeSearch, type Search } from './RunFilters'
-import css from './RunsPage.module.css'
+import { SavedSearches } from './SavedSearches'
 import { AWAITING_APPROVAL, selectStatus, showsTrials } from './statusFilter'
 
 const SaveToSuite = lazy(() => import('../suites/SaveToSuite'))
 
-type Status = Schemas['RunStatus']
+const POLL_INTERVAL_MS = 5_000
 
-const KINDS: { status: Status; waitingFor?: Search['waitingFor']; state: State; name: string; count?: 'running' | 'waiting' | 'suspended' | 'faulted' | 'unknownOutcomes' }[] = [
-  { status: 'waiting', waitingFor: 'approval', state: 'asks', name: 'Awaiting approval' }, { status: 'waiting', waitingFor: 'outcome', state: 'unknown', name: 'Outcome unknown', count: 'unknownOutcomes' },
-  { status: 'waiting', waitingFor: 'connection', state: 'waits', name: 'Awaiting connection' },
-  { status: 'waiting', state: 'waits', name: 'Waiting', count: 'waiting' }, { status: 'running', state: 'running', name: 'Running', count: 'running' },
-  { status: 'faulted', state: 'failed', name: 'Failed', count: 'faulted' }, { status: 'suspended', state: 'caution', name: 'Paused', count: 'suspended' },
-  { status: 'completed', state: 'done', name: 'Completed' }, { status: 'cancelled', state: 'skipped', name: 'Cancelled' },
+const WAITS: Record<string, string> = {
+  approval: 'Awaiting approval',
+  outcome: 'Outcome unknown',
+  connection: 'Awaiting connection',
+}
+const STATUSES: Record<string, string> = {
+  ...WAITS,
+  waiting: 'Waiting',
+  running: 'Running',
+  faulted: 'Failed',
+  suspended: 'Paused',
+  completed: 'Completed',
+  cancelled: 'Cancelled',
+}
+
+const COLUMNS: Column<Line>[] = [
+  { name: 'Run', show: (line) => <RunName line={line} /> },
+  { name: 'Status', spans: true, show: (line) => <RunProgress line={line} /> },
+  { name: 'Started', sorting: byAmount('startedAt', 'Newest', 'Oldest'), show: (line) => <RunStart line={line} /> },
+  {
+    name: 'Duration',
+    figures: true,
+    sorting: byAmount('duration', 'Longest', 'Shortest'),
+    show: (line) => <RunDuration line={line} />,
+  },
+  {
+    name: 'Cost',
+    figures: true,
+    sorting: byAmount('costMicros', 'Costliest', 'Cheapest'),
+    show: ({ costMicros }) => !!costMicros && cost(costMicros),
+  },
 ]
 
-export default function RunsPage() {
-  const search = normalizeSearch(useSearch({ strict: false }))
-  const go = useNavigate()
-  const replace = (next: Search) => void go({ to: '/runs', search: normalizeSearch(next) as never, replace: true })
-  const wanted = (more: Search) => void go({ to: '/runs', search: ((before: Search) => normalizeSearch({ ...before, ...more })) as never, replace: true })
-  const { q = '', label } = search
-  const content = useContentSearch(q, search)
-  const chosen = search.waitingFor ?? search.status
-  const standalone = search.hidden === 'true'
-  const trials = showsTrials(search)
-  const counts = useCounts()
-  // Chats are standalone calls, but a failed one is counted and listed with the failed runs.
-  const failedChats = counts?.failedChats ?? 0
-  const totals = counts && { ...counts, faulted: counts.faulted + failedChats }
-  const choose = (id: unknown) => wanted({
-    ...selectStatus(search, KINDS.find((kind) => (kind.waitingFor ?? kind.status) === id) ?? {}),
-    ...(id === 'faulted' && failedChats > 0 && { hidden: 'true' }),
-  })
-  // The summary omits standalone calls, and the approvals that the user cannot decide.
-  const held = useQuery({ ...read('/v1/runs', { query: { status: 'waiting', waitingFor: 'approval', hidden: true, limit: 100 } }), refetchInterval: 5_000 }).data?.items.length ?? 0
-  const pages = useInfiniteQuery({
-    queryKey: ['/v1/runs', 'pages', search],
-    queryFn: ({ pageParam: cursor, signal }) => unwrap(gateway.GET('/v1/runs', { params: { query: { ...search, hidden: standalone, trials, limit: 100, cursor } }, signal })),
-    initialPageParam: undefined as string | undefined, getNextPageParam: ({ nextCursor }) => nextCursor, placeholderData: (before) => before,
-  })
-  const lines = pages.data?.pages.flatMap(({ items }) => items) ?? []
-  const list = useRef<HTMLUListElement>(null)
-  const [top, setTop] = useState(0)
-  useLayoutEffect(() => {
-    // The results of a content search move the list down.
-    const observer = new ResizeObserver(() => setTop(list.current?.offsetTop ?? 0))
-    observer.observe(document.body)
-    return () => observer.disconnect()
-  }, [])
-  // The virtualizer's functions are not passed outside this component.
-  // oxlint-disable-next-line react/incompatible-library
-  const rows = useWindowVirtualizer({ count: lines.length, estimateSize: () => (innerWidth > 760 ? 61 : 90), overscan: 6, scrollMargin: top, initialRect: { width: innerWidth, height: innerHeight } })
-  const seen = rows.getVirtualItems().at(-1)?.index ?? 0
-  const { hasNextPage, isFetchingNextPage, fetchNextPage } = pages
-  useEffect(() => { if (seen >= lines.length - 20 && hasNextPage && !isFetchingNextPage) void fetchNextPage() }, [seen, lines.length, hasNextPage, isFetchingNextPage, fetchNextPage])
+function describeFilter(name: string, value: string): string | undefined {
+  if (name === 'status' || name === 'waitingFor') return STATUSES[value]
+  if (name === 'hidden') return `${value === 'true' ? 'With' : 'Without'} standalone calls`
+  if (name === 'trials') return `${value === 'true' ? 'With' : 'Without'} trials`
+  return name === 'problem' ? 'Runs of one problem' : undefined
+}
 
-  const cases = caseSearchOf({ ...search })
-  const hasCases = cases && lines.some(({ id, labels }) => (cases.crew || isJobId(id)) && !labels[REPLAY_LABEL])
-  const way = counts && counts.running + Math.max(counts.waiting, held) + counts.suspended
+export default function RunsPage() {
+  const address = useListAddress()
+  const { values, change } = address
+  const content = useContentSearch(values.q ?? '', values)
+  const trials = showsTrials(values)
+  const list = useListRows('/v1/runs', { ...values, trials }, 6 * POLL_INTERVAL_MS)
+  const counts = useQuery({ ...summary, refetchInterval: POLL_INTERVAL_MS }).data
+  // The summary omits standalone calls, and the approvals that the user cannot decide.
+  const held = useCount({ status: 'waiting', waitingFor: 'approval' })
+  const paused = useCount({ status: 'suspended' })
+  const active = counts && counts.running + Math.max(counts.waiting, held) + Math.max(counts.suspended, paused)
+  const cases = caseSearchOf(values)
+  const hasCases = cases && list.rows.some(({ id, labels }) => (cases.crew || isJobId(id)) && !labels[REPLAY_LABEL])
+  const chooseStatus = (id: string) =>
+    change({
+      ...selectStatus(values, id in WAITS ? { waitingFor: id } : { status: id }),
+      // Chats are standalone calls, but a failed one is listed with the failed runs.
+      ...(id === 'faulted' && !!counts?.failedChats && { hidden: 'true' }),
+    })
   return (
-    <Page title={way === undefined ? 'Runs' : way === 0 ? 'No active runs' : way === 1 ? '1 active run' : `${way.toLocaleString('en')} active runs`} lead={counts && <Problems counts={counts} held={held} />}
-      actions={hasCases && <Suspense><SaveToSuite what={cases.crew ? 'these runs' : 'the jobs in this list'} sources={{ search: cases }} /></Suspense>}>
-      <div className={css.filter}>
-        <ToggleButtonGroup aria-label="Filter by status" selectedKeys={chosen ? [chosen] : []} onSelectionChange={(keys) => choose([...keys][0])}>
-          {KINDS.map(({ status, waitingFor, state, name, count }) => <ToggleButton key={name} id={waitingFor ?? status}><StatusBadge state={state} word={name} small /><span>{count && totals?.[count].toLocaleString('en')}</span></ToggleButton>)}
-        </ToggleButtonGroup>
-        <ToggleButton className={css.only!} isSelected={standalone} onChange={(on) => wanted({ hidden: on ? 'true' : undefined })}>{standalone ? 'Standalone calls are shown' : 'Standalone calls are hidden'}</ToggleButton>
-        <ToggleButton className={css.only!} isSelected={trials} onChange={(on) => wanted({ trials: on === showsTrials({ ...search, trials: undefined }) ? undefined : String(on) })}>{trials ? 'Trials are shown' : 'Trials are hidden'}</ToggleButton>
-        {search.problem && <button type="button" className={css.only} onClick={() => wanted({ problem: undefined })}>Runs of one problem <span aria-hidden>×</span><span className="hidden">, remove filter</span></button>}
-        {label && <button type="button" className={css.only} onClick={() => wanted({ label: undefined })}>Label: {label} <span aria-hidden>×</span><span className="hidden">, remove filter</span></button>}
-      </div>
-      <RunFilters search={search} narrow={wanted} replace={replace}><SearchBox label="Search runs" placeholder="Phrase, name or ID" submit={content.start} words={q} find={(words) => wanted({ q: words })} /></RunFilters>
-      <ContentResults search={content} />
-      <section className={css.board} data-theme="dark" aria-label="Runs" aria-busy={pages.isFetching}>
-        {pages.isError && <p role="alert">{pages.error.message}</p>}
-        {pages.isSuccess && lines.length === 0 && <NoRuns search={search} showStandalone={() => wanted({ hidden: 'true' })} />}
-        <ul ref={list} style={{ height: rows.getTotalSize() }}>
-          {rows.getVirtualItems().map(({ index, start, key }) => (
-            <li key={key} ref={rows.measureElement} data-index={index} aria-setsize={hasNextPage ? -1 : lines.length} aria-posinset={index + 1}
-              style={{ transform: `translateY(${start - top}px)` }}><RunLine line={lines[index]!} /></li>
-          ))}
-        </ul>
-      </section>
+    <Page
+      title={active === undefined ? 'Runs' : active === 0 ? 'No active runs' : countOf(active, 'active run')}
+      lead={counts && <Attention counts={counts} held={held} />}
+      actions={
+        hasCases && (
+          <Suspense>
+            <SaveToSuite what={cases.crew ? 'these runs' : 'the jobs in this list'} sources={{ search: cases }} />
+          </Suspense>
+        )
+      }
+    >
+      <List
+        label="Runs"
+        noun="run"
+        address={address}
+        list={list}
+        usualOrder="-startedAt"
+        layout={{ columns: COLUMNS, of: ({ id }) => id, dark: true }}
+        search={{ name: 'q', label: 'Search runs', placeholder: 'Phrase, name or ID', submit: content.start }}
+        filters={{
+          names: ['status', 'waitingFor', ...(values.workflow && values.namespace ? ['workflow', 'namespace'] : [])],
+          fields: (
+            <>
+              <SelectInput
+                label="Status"
+                none="Any status"
+                options={STATUSES}
+                value={values.waitingFor ?? values.status}
+                onChange={chooseStatus}
+              />
+              <WorkflowFilter address={address} />
+            </>
+          ),
+        }}
+        moreFilters={
+          <>
+            <PeriodFilter address={address} />
+            <CheckInput
+              checked={values.hidden === 'true'}
+              onChange={(on) => change({ hidden: on ? 'true' : undefined })}
+            >
+              Show standalone calls
+            </CheckInput>
+            <CheckInput
+              checked={trials}
+              onChange={(on) =>
+                change({ trials: on === showsTrials({ ...values, trials: undefined }) ? undefined : String(on) })
+              }
+            >
+              Show trials
+            </CheckInput>
+            <SavedSearches address={address} />
+          </>
+        }
+        describe={describeFilter}
+        empty={<NoRuns search={values} showStandalone={() => change({ hidden: 'true' })} />}
+      >
+        <ContentResults search={content} />
+      </List>
     </Page>
   )
 }
 
-/** Returns the counts of runs. The summary omits standalone calls, so the first page of all paused runs is counted too. */
-function useCounts(): Summary | undefined {
-  const counts = useQuery({ ...summary, refetchInterval: 5_000 }).data
-  const paused = useQuery({ ...read('/v1/runs', { query: { status: 'suspended', hidden: true, limit: 100 } }), refetchInterval: 5_000 }).data?.items.length ?? 0
-  return counts && { ...counts, suspended: Math.max(counts.suspended, paused) }
-}
-
-function Problems({ counts, held }: { counts: Summary; held: number }) {
-  const problems = describeProblems(counts, useAffectedRuns() !== undefined)
-  const open = useOpenProblems()
-  const isHeld = held > 0 && counts.approvals === 0
-  if (!problems && !isHeld && open.items.length === 0) return open.isLoading || open.error ? null : 'No runs need your attention.'
+function WorkflowFilter({ address: { values, change } }: { address: ListAddress }) {
+  const chosen = values.workflow && values.namespace ? [{ namespace: values.namespace, name: values.workflow }] : []
+  const all = [...(useQuery(workflows).data ?? []), ...chosen]
+  const options = Object.fromEntries(
+    all.map(({ namespace, name }) => [`${namespace}/${name}`, `${heading(name)} (${namespace})`]),
+  )
+  const choose = (id: string) => {
+    const [namespace, workflow] = id.split('/')
+    change({ namespace, workflow })
+  }
   return (
-    <>
-      {open.items.length > 0 && <><Link to="/problems">{open.items.length === 1 ? '1 problem is' : `${open.items.length} problems are`} open</Link>. </>}
-      {problems} {isHeld && <><Link to="/runs" search={AWAITING_APPROVAL as never}>Runs or standalone calls are awaiting approval</Link>.</>}
-    </>
+    <SelectInput
+      label="Workflow"
+      none="Any workflow"
+      options={options}
+      value={chosen[0] && `${values.namespace}/${values.workflow}`}
+      onChange={choose}
+    />
   )
 }
 
-function describeProblems({ faulted, failedChats = 0, unknownOutcomes, approvals }: Summary, affected: boolean): string {
-  const said = [
-    affected && 'A database failover has affected runs, which are listed on the home page',
-    faulted > 0 && `${faulted === 1 ? '1 run has' : `${faulted.toLocaleString('en')} runs have`} failed since yesterday`,
-    failedChats > 0 && `${failedChats === 1 ? '1 chat has' : `${failedChats.toLocaleString('en')} chats have`} failed since yesterday`,
-    unknownOutcomes > 0 && `${unknownOutcomes === 1 ? '1 call has' : `${unknownOutcomes.toLocaleString('en')} calls have`} an unknown outcome`,
-    approvals > 0 && `${approvals === 1 ? '1 approval is' : `${approvals} approvals are`} waiting for you`,
-  ].filter(Boolean).join('. ')
-  return said && `${said.charAt(0).toUpperCase()}${said.slice(1)}.`
+function useCount(filter: { status: 'waiting' | 'suspended'; waitingFor?: 'approval' }): number {
+  const query = read('/v1/runs', { query: { ...filter, hidden: true, count: true, limit: 1 } })
+  return useQuery({ ...query, refetchInterval: POLL_INTERVAL_MS }).data?.total ?? 0
+}
+
+const have = (count: number, noun: string) => `${countOf(count, noun)} ${count === 1 ? 'has' : 'have'}`
+
+function Attention({ counts: { faulted, failedChats = 0, unknownOutcomes }, held }: { counts: Summary; held: number }) {
+  // The navigation's badge shows the same query.
+  const approvals = useQuery(myApprovals).data
+  const open = useOpenProblems()
+  const sentences = [
+    useAffectedRuns() && 'A database failover has affected runs, which are listed on the home page.',
+    faulted > 0 && `${have(faulted, 'run')} failed since yesterday.`,
+    failedChats > 0 && `${have(failedChats, 'chat')} failed since yesterday.`,
+    unknownOutcomes > 0 && `${have(unknownOutcomes, 'call')} an unknown outcome.`,
+    !!approvals?.items.length &&
+      `${formatTotal(approvals)} ${approvals.total === 1 ? 'approval is' : 'approvals are'} waiting for you.`,
+  ]
+    .filter(Boolean)
+    .join(' ')
+  const isHeld = held > 0 && !approvals?.items.length
+  if (!sentences && !isHeld && open.total === 0)
+    return open.isLoading || open.error ? null : 'No runs need your attention.'
+  return (
+    <>
+      {open.total > 0 && (
+        <>
+          <Link to="/problems" search={{ state: 'open' } as never}>
+            {countOf(open.total, 'problem')} {open.total === 1 ? 'is' : 'are'} open
+          </Link>
+          .{' '}
+        </>
+      )}
+      {sentences}{' '}
+      {isHeld && (
+        <>
+          <Link to="/runs" search={AWAITING_APPROVAL as never}>
+            Runs or standalone calls are awaiting approval
+          </Link>
+          .
+        </>
+      )}
+    </>
+  )
 }

@@ -1,6 +1,6 @@
-import type { Search } from './RunFilters'
+import type { ListValues } from '../ui/listState'
 
-type StatusFilter = Pick<Search, 'status' | 'waitingFor' | 'hidden'>
+type StatusFilter = Partial<Record<'status' | 'waitingFor' | 'hidden', string>>
 
 const needsPerson = ({ status, waitingFor }: StatusFilter) => waitingFor !== undefined || status === 'suspended'
 
@@ -15,5 +15,5 @@ export function selectStatus(before: StatusFilter, selected: StatusFilter): Stat
 export const AWAITING_APPROVAL = selectStatus({}, { waitingFor: 'approval' })
 
 /** Trials would push real work out of the list, so they are hidden unless the user searches, or chooses a status whose count includes them. */
-export const showsTrials = ({ trials, q, label, status }: Search): boolean =>
+export const showsTrials = ({ trials, q, label, status }: ListValues): boolean =>
   (trials === undefined ? !!q || !!label || (!!status && status !== 'completed' && status !== 'cancelled') : trials === 'true')

@@ -1,53 +1,76 @@
 import { Link } from '@tanstack/react-router'
 import { ButtonLink } from '../ui/Button'
+import { byAmount } from '../ui/listState'
 import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
 import { StatusBadge } from '../ui/StatusBadge'
-import { Card } from '../ui/Table'
+import { Card, Table, type Column } from '../ui/Table'
 import { moment } from '../ui/time'
-import { badgeOf, describeChange, describeExtent, describeTrend, type Problem } from './describe'
+import { badgeOf, describeChange, describeExtent, describeTrend, isRefusal, type Problem } from './describe'
 import css from './Problems.module.css'
 import { SHOWN_PROBLEMS, useOpenProblems, useOverviews } from './queries'
 
-export function ProblemList({ problems }: { problems: Problem[] }) {
-  return (
-    <ul aria-label="Problems">
-      {problems.map((problem) => (
-        <ProblemRow key={problem.id} problem={problem} />
-      ))}
-    </ul>
-  )
-}
-
-function ProblemRow({ problem }: { problem: Problem }) {
-  const { error, suspect, trend, unfinishedRuns, told } = problem
-  const warning = problem.state === 'open' && told && !told.some(({ delivery }) => delivery !== 'failed')
-  return (
-    <li className={css.row}>
-      <StatusBadge small {...badgeOf(problem)} />
+export const PROBLEM_COLUMNS: Column<Problem>[] = [
+  { name: 'Problem', wraps: true, show: (problem) => <Description problem={problem} /> },
+  { name: 'State', show: (problem) => <State problem={problem} /> },
+  {
+    name: 'Runs',
+    figures: true,
+    sorting: byAmount('runs', 'Most runs', 'Fewest runs'),
+    show: ({ runs, code }) => !isRefusal(code) && runs.toLocaleString('en'),
+  },
+  {
+    name: 'To repair',
+    sorting: byAmount('unfinishedRuns', 'Most to repair', 'Fewest to repair'),
+    show: ({ unfinishedRuns }) =>
+      !!unfinishedRuns && <span className={`nowrap ${css.failures}`}>{countOf(unfinishedRuns, 'run')}</span>,
+  },
+  {
+    name: 'Last seen',
+    sorting: byAmount('lastAt', 'Latest', 'Earliest'),
+    show: (problem) => (
       <div>
-        <Link to="/problems/$id" params={{ id: problem.id }}>
-          {problem.title}
-        </Link>
-        <p className={css.excerpt}>{error ? error.text : problem.summary}</p>
-        {error && suspect && <p>{describeChange(suspect)} before it began.</p>}
-        <p className="quiet">{describeExtent(problem)}</p>
+        {problem.trend && <Trend {...problem.trend} isOver={badgeOf(problem).state === 'done'} />}
+        <p className="quiet">{moment(problem.lastAt)}</p>
       </div>
-      <div className={css.recent}>
-        {trend && <Trend {...trend} />}
-        <p className="quiet">Last seen {moment(problem.lastAt)}</p>
-        {!!unfinishedRuns && <p className={css.failures}>{countOf(unfinishedRuns, 'run')} to repair</p>}
-        {warning && <p className={css.failures}>Nobody was told</p>}
-      </div>
-    </li>
+    ),
+  },
+]
+
+const ProblemTable = ({ problems }: { problems: Problem[] }) => (
+  <Table label="Problems" columns={PROBLEM_COLUMNS} rows={problems} of={({ id }) => id} empty="" />
+)
+
+function Description({ problem }: { problem: Problem }) {
+  const { id, title, error, summary, suspect } = problem
+  return (
+    <div className={css.description}>
+      <Link to="/problems/$id" params={{ id }}>
+        {title}
+      </Link>
+      <p className={css.excerpt}>{error ? error.text : summary}</p>
+      {error && suspect && <p>{describeChange(suspect)} before it began.</p>}
+      <p className="quiet">{describeExtent(problem)}</p>
+    </div>
   )
 }
 
-function Trend({ stepSeconds, runs }: NonNullable<Problem['trend']>) {
+function State({ problem }: { problem: Problem }) {
+  const { state, repaired, told } = problem
+  const isUntold = state === 'open' && !repaired && told && !told.some(({ delivery }) => delivery !== 'failed')
+  return (
+    <div className="nowrap">
+      <StatusBadge small {...badgeOf(problem)} />
+      {isUntold && <p className={css.failures}>Nobody was told</p>}
+    </div>
+  )
+}
+
+function Trend({ stepSeconds, runs, isOver }: NonNullable<Problem['trend']> & { isOver: boolean }) {
   const top = Math.max(1, ...runs)
   const label = describeTrend({ stepSeconds, runs })
   return (
-    <div className={css.trend} title={label}>
+    <div className={css.trend} title={label} data-over={isOver || undefined}>
       <span className="hidden">{label}</span>
       {runs.map((count, index) => (
         <i key={index} data-empty={count === 0 || undefined} style={{ height: `${(100 * count) / top}%` }} />
@@ -71,7 +94,7 @@ export function OpenProblems({ filter }: { filter?: Parameters<typeof useOpenPro
         </ButtonLink>
       }
     >
-      <ProblemList problems={shown} />
+      <ProblemTable problems={shown} />
     </Card>
   )
 }
@@ -92,7 +115,7 @@ export function RunsToRepair({ problems }: { problems: Problem[] }) {
         )
       }
     >
-      <ProblemList problems={shown} />
+      <ProblemTable problems={shown} />
     </Card>
   )
 }

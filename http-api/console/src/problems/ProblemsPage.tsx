@@ -1,67 +1,52 @@
-import { gateway, unwrap } from '../api/gateway'
-import { SelectInput } from '../forms/inputs'
-import { usePages } from '../operate/usePages'
-import { Button } from '../ui/Button'
-import { RefreshError } from '../ui/RefreshError'
+import { ChoiceFilter, List } from '../ui/List'
 import { Page } from '../ui/Shell'
-import { Card, Toolbar } from '../ui/Table'
-import { useAddress } from '../ui/useAddress'
+import { useListAddress, useListRows } from '../ui/useListRows'
 import { ActivityCard } from './Activity'
-import { STATES, type Problem } from './describe'
-import { ProblemList } from './ProblemList'
+import { STATES } from './describe'
+import { PROBLEM_COLUMNS } from './ProblemList'
 import { REFRESH_MS } from './queries'
 
 const RESOURCES = ['agent', 'tool', 'provider'] as const
 const SCOPES = [...RESOURCES, 'workflow', 'team'] as const
+const RUNS: Record<string, string> = { true: 'With runs to repair', false: 'Without runs to repair' }
 
 export default function ProblemsPage() {
-  const [filters, change] = useAddress(['state', 'unfinished', ...SCOPES])
-  const state = filters.state as Problem['state'] | undefined
-  const unfinished = filters.unfinished === 'true' || undefined
-  const query = { ...filters, state, unfinished, overview: true, limit: 25 }
-  const { rows, ready, error, more } = usePages(
-    ['/v1/problems', filters],
-    (cursor, signal) => unwrap(gateway.GET('/v1/problems', { params: { query: { ...query, cursor } }, signal })),
-    REFRESH_MS,
-  )
-  const resource = RESOURCES.find((kind) => filters[kind])
-  const scope = SCOPES.find((kind) => filters[kind])
+  const address = useListAddress()
+  const { values } = address
+  const list = useListRows('/v1/problems', { ...values, overview: true }, REFRESH_MS)
+  const resource = RESOURCES.find((kind) => values[kind])
+  const scope = SCOPES.find((kind) => values[kind])
   const empty =
-    scope || state || unfinished
+    scope || values.state || values.unfinished
       ? 'No problem matches these filters.'
       : 'There are no problems. One appears here when calls fail, or when their latency or cost doubles.'
   return (
     <Page
-      title={scope ? `Problems of the ${scope} ${filters[scope]}` : 'Problems'}
+      title={scope ? `Problems of the ${scope} ${values[scope]}` : 'Problems'}
       lead="A problem groups the calls that went wrong for the same reason. The team’s channel is told when it opens or returns, but not while it is rare and its callers see the errors."
     >
-      <RefreshError error={error} />
-      {resource && <ActivityCard by={resource} name={filters[resource]!} />}
-      <Toolbar>
-        <SelectInput
-          label="State"
-          none="Any"
-          options={STATES}
-          value={state}
-          onChange={(next) => change({ state: next })}
-        />
-        <SelectInput
-          label="Runs"
-          none="Any"
-          options={{ true: 'To repair' }}
-          value={filters.unfinished}
-          onChange={(next) => change({ unfinished: next })}
-        />
-        {scope && (
-          <Button look="quiet" onPress={() => change({ [scope]: undefined })}>
-            Show every {scope}
-          </Button>
-        )}
-      </Toolbar>
-      <Card title={state ? `${STATES[state]} problems` : 'Open problems first'}>
-        {rows.length > 0 ? <ProblemList problems={rows} /> : <p role="status">{ready ? empty : 'Loading …'}</p>}
-        {more && <Button onPress={more}>Show more</Button>}
-      </Card>
+      {resource && <ActivityCard by={resource} name={values[resource]!} />}
+      <List
+        label="Problems"
+        noun="problem"
+        address={address}
+        list={list}
+        usualOrder="Open problems first"
+        layout={{ columns: PROBLEM_COLUMNS, of: ({ id }) => id }}
+        filters={{
+          names: ['state', 'unfinished'],
+          fields: (
+            <>
+              <ChoiceFilter address={address} name="state" label="State" none="Any state" options={STATES} />
+              <ChoiceFilter address={address} name="unfinished" label="Runs" none="Any runs" options={RUNS} />
+            </>
+          ),
+        }}
+        describe={(name, value) =>
+          name === 'unfinished' ? RUNS[value] : name === 'state' ? STATES[value as keyof typeof STATES] : undefined
+        }
+        empty={empty}
+      />
     </Page>
   )
 }

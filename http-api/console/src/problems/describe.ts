@@ -31,8 +31,9 @@ export const isTaintHold = ({ code }: Problem): boolean => code === 'taint_hold'
 export const isDegradation = (problem: Problem): boolean =>
   isTaintHold(problem) || ['fallback', 'latency', 'cost'].includes(problem.kind)
 
-/** An open problem is labelled by its kind, and any other by its state. */
+/** An open problem is labelled by its kind until its runs are repaired, and any other by its state. */
 export function badgeOf(problem: Problem): { state: State; word: string } {
+  if (problem.repaired && problem.state !== 'muted') return { state: 'done', word: 'Repaired' }
   if (problem.state === 'open')
     return {
       state: isDegradation(problem) ? 'caution' : 'failed',
@@ -51,14 +52,19 @@ export function describeChange({ kind, name, version, previousVersion }: Change)
     : `${resource} changed from version ${previousVersion} to ${version}`
 }
 
-/** Names the runs, the customers and the team that a problem concerns. */
+/** A refused key or delivery has started no run. */
+export const isRefusal = (code: string): boolean => /^(key|hook|signature)_/.test(code)
+
+/** Names the onset, the customers and the team of a problem. */
 export function describeExtent(problem: Problem): string {
-  const { runs, since, team, code, customerCount = 0, latestCustomers = [] } = problem
-  // A refused key or delivery has started no run.
-  const extent = /^(key|hook|signature)_/.test(code) ? 'Refused' : countOf(runs, 'run')
+  const { since, team, code, customerCount = 0, latestCustomers = [] } = problem
   const [latest] = latestCustomers
   const others = customerCount > 1 ? ` and ${countOf(customerCount - 1, 'other customer')}` : ''
-  return [`${extent} since ${moment(since)}`, latest && latest + others, team && `Team ${team}`]
+  return [
+    `${isRefusal(code) ? 'Refused since' : 'Since'} ${moment(since)}`,
+    latest && latest + others,
+    team && `Team ${team}`,
+  ]
     .filter(Boolean)
     .join(' · ')
 }

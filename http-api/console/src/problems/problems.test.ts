@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { badgeOf, type Problem } from './describe'
 import { applyChoice, summarizePreview } from './preview'
 import { toHours } from './series'
 
@@ -54,4 +55,10 @@ test('a person can change the choice of every run except one that needs work of 
   )
   expect(choice.runs.map(({ action }) => action)).toEqual(['continue', 'skip', 'skip', 'reread', 'skip'])
   expect(choice).toMatchObject({ include: ['wanted'], exclude: ['dropped', 'twin'] })
+})
+
+test('an open problem is red until its runs are repaired', () => {
+  const open = { state: 'open', kind: 'failure', code: 'timeout', unfinishedRuns: 0 } as Problem
+  expect(badgeOf(open)).toEqual({ state: 'failed', word: 'Failing' })
+  expect(badgeOf({ ...open, repaired: true })).toEqual({ state: 'done', word: 'Repaired' })
 })

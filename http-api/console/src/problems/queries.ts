@@ -12,9 +12,9 @@ type Filter = Partial<Record<ResourceKind, string>>
 /** Loads the open problems that the user may see. */
 export function useOpenProblems(filter: Filter = {}) {
   const enabled = usePermissions()('run:read')
-  const query = read('/v1/problems', { query: { ...filter, state: 'open', limit: 100 } })
+  const query = read('/v1/problems', { query: { ...filter, state: 'open', count: true, limit: 100 } })
   const { data, error, isLoading } = useQuery({ ...query, enabled, refetchInterval: REFRESH_MS })
-  return { items: data?.items ?? [], hasMore: !!data?.nextCursor, error, isLoading }
+  return { items: data?.items ?? [], total: data?.total ?? 0, error, isLoading }
 }
 
 /** Loads the problems that are rare or have ended, but have runs to repair. */

@@ -47,3 +47,10 @@ it('finds the trial of a job or a message, but not that of a child run or of a n
   expect(['t12a1.job', 'b3000-t12a2p.job', 't12a1.turn2'].map((end) => trialOf(`eval-${evaluation}-${end}`))).toEqual(Array.from({ length: 3 }, () => ({ evaluation, number: 12 })))
   expect([`eval-${evaluation}-t12a1.judge1`, 'eval-prompts-t1a1.job'].map(trialOf)).toEqual([undefined, undefined])
 })
+
+it('words the labels of a schedule, and leaves out those of the gateway', () => {
+  const describe = (labels: Record<string, string>) => about({ id: 'r1', labels })
+  expect(describe({ due: '2020-01-04T12:31:22.611Z', schedule: 'every' })).toMatch(/^Scheduled for \d Jan 2020, \d\d:\d\d:22$/)
+  expect(describe({ parent: 'r0', 'signalbox.parent-attempt': '2', 'crew.chat': 'true' })).toBe('Part of another run')
+  expect(describe({ customer: 'Ada', 'signalbox.task': 'refund', 'mcp.owner': 'user:bo' })).toBe('Ada, refund')
+})

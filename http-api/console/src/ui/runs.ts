@@ -1,6 +1,7 @@
 import type { Schemas } from '../api/gateway'
 import { heading } from '../workflow/names'
 import { STATE_LABELS, type State } from './StatusBadge'
+import { timestamp } from './time'
 import type { Section } from './Track'
 
 export type Line = Schemas['RunLine']
@@ -85,10 +86,24 @@ export function captions(line: Pick<Line, 'id' | 'labels' | 'workflow' | 'subjec
 
 const MAX_SHOWN_ID_LENGTH = 24
 
+/** Of these labels, only the name of a task's function is shown. */
+const GATEWAY_LABEL = /^(a2a\.|mcp\.|crew\.chat$|signalbox\.(?!task$))/
+const TIME = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/
+
+/** Returns the words for a run's labels. The gateway's own labels and IDs mean nothing to a reader. */
+function describeLabels({ parent, ...labels }: Line['labels']): string[] {
+  if (labels.schedule && TIME.test(labels.due ?? '')) return [`Scheduled for ${timestamp(labels.due!)}`]
+  const readable = Object.entries(labels).filter(([name, value]) => !GATEWAY_LABEL.test(name) && !/^[0-9a-f-]{16,}$/i.test(value))
+  const words = readable.map(([name, value]) => (TIME.test(value) && Date.parse(value) ? `${heading(name)} ${timestamp(value)}` : value))
+  return words.length === 0 && parent ? ['Part of another run'] : words
+}
+
+/** Returns the cause in a run's error, without the title that only names its kind. */
+export const describeError = ({ title, detail }: { title?: string; detail?: string }): string => detail || title || 'The run gave no reason.'
+
 /** Identifies a run by its customer and its readable labels, or else by its ID. A long ID is shortened to its end. */
 export const about = ({ id, labels, owner }: Pick<Line, 'id' | 'labels' | 'owner'>) =>
-  (owner?.endUser ? [`For ${owner.endUser}`] : [])
-    .concat(Object.entries(labels).flatMap(([name, value]) => (name === REPLAY_LABEL || /^[0-9a-f-]{16,}$/i.test(value) ? [] : value))).join(', ')
+  (owner?.endUser ? [`For ${owner.endUser}`] : []).concat(describeLabels(labels)).join(', ')
   || `Run ${id.length <= MAX_SHOWN_ID_LENGTH ? id : `…${id.slice(-8)}`}`
 
 /** Formats US dollars. An amount below one dollar keeps its fractions of a cent, as in "$0.025". */

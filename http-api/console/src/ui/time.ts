@@ -36,3 +36,7 @@ export function moment(at: string, now = new Date()): string {
   if (days === -1) return `yesterday at ${time}`
   return then.toLocaleDateString('en-GB', { day: 'numeric', month: 'long', year: then.getFullYear() === now.getFullYear() ? undefined : 'numeric' })
 }
+
+/** Converts between a timestamp and the value of a `datetime-local` field, which is in the browser's time zone. */
+export const toLocalTime = (at?: string): string => (Number.isNaN(Date.parse(at ?? '')) ? '' : new Date(at!).toLocaleString('sv').replace(' ', 'T').slice(0, 16))
+export const fromLocalTime = (value: string): string | undefined => (/^[1-9]\d{3}-/.test(value) ? new Date(value).toISOString() : undefined)

@@ -96,6 +96,59 @@ class SchedulesJourney {
   }
 
   @Test
+  void aPauseOutlastsADeployAndItsMissedTimesAreSkipped() throws Exception {
+    String yearly = "schedule: {cron: '0 0 1 1 *'}\ndo: [{a: {set: {b: 1}}}]";
+    String path = "/v1/schedules/journey/resting/";
+    deploy(client, "resting", "1.0.0", yearly);
+    JsonNode pause = client.post(path + "pause", "{}").expect(200).json().path("pause");
+    assertThat(client.post(path + "pause", "{}").expect(200).json().path("pause")).isEqualTo(pause);
+    deploy(client, "resting", "2.0.0", yearly);
+    // An adoption ends only the pause of an offboarding.
+    client.post(path + "adopt", "{}").expect(200);
+    assertThat(schedule(client, "resting").path("pause")).isEqualTo(pause);
+    assertThat(schedule(client, "resting").has("nextAt")).isFalse();
+
+    due(GATEWAY.database(), "resting", "3 years");
+    awaitScheduler("first-witness");
+    JsonNode resumed = client.post(path + "resume", "{}").expect(200).json();
+    assertThat(Instant.parse(resumed.path("skippedSince").asText())).isBefore(Instant.now());
+    awaitScheduler("second-witness");
+    assertThat(schedule(client, "resting").has("lastRun")).isFalse();
+    assertThat(Instant.parse(schedule(client, "resting").path("nextAt").asText()))
+        .isAfter(Instant.now());
+    assertThat(client.post(path + "resume", "{}").expect(200).json().has("skippedSince")).isFalse();
+
+    due(GATEWAY.database(), "resting", "1 hour");
+    Eventually.get("it fires again", () -> runs(client, "resting"), it -> it.size() == 1);
+    Eventually.get(
+        "both changes are audited",
+        () -> client.get("/v1/audit?limit=500").expect(200).response().body(),
+        it -> it.contains("resting/pause") && it.contains("resting/resume"));
+    client.post("/v1/schedules/journey/missing/pause", "{}").problem(404);
+    client.post("/v1/schedules/journey/missing/resume", "{}").problem(404);
+  }
+
+  @Test
+  void aResumedChainWaitsItsWholeInterval() throws Exception {
+    deploy(client, "slow-chain", "1.0.0", "schedule: {after: PT1H}\ndo: [{a: {set: {b: 1}}}]");
+    Eventually.get(
+        "its first run ends",
+        () -> schedule(client, "slow-chain"),
+        it -> it.has("lastRun") && it.has("nextAt"));
+    client.post("/v1/schedules/journey/slow-chain/pause", "{}").expect(200);
+    due(GATEWAY.database(), "slow-chain", "1 day");
+    client.post("/v1/schedules/journey/slow-chain/resume", "{}").expect(200);
+    assertThat(Instant.parse(schedule(client, "slow-chain").path("nextAt").asText()))
+        .isAfter(Instant.now().plusSeconds(3_000));
+  }
+
+  /** Returns when the scheduler has fired a schedule that became due just now. */
+  private void awaitScheduler(String name) throws Exception {
+    deploy(client, name, "1.0.0", "schedule: {after: PT1H}\ndo: [{a: {set: {b: 1}}}]");
+    Eventually.get("it is fired", () -> schedule(client, name), it -> it.has("lastRun"));
+  }
+
+  @Test
   void theNextRunWaitsForTheEndOfTheOneBefore() throws Exception {
     deploy(
         client,

@@ -482,7 +482,11 @@ final class TenantSeedData {
                   + "do: [{a: {set: {b: 1}}}]";
           case "POST /v1/runs" ->
               "workflow: {namespace: " + run + ", name: " + values.get("workflows/name") + "}";
-          case "POST /v1/runs/{id}/retry", "POST /v1/schedules/{namespace}/{name}/adopt" -> "{}";
+          case "POST /v1/runs/{id}/retry",
+              "POST /v1/schedules/{namespace}/{name}/adopt",
+              "POST /v1/schedules/{namespace}/{name}/pause",
+              "POST /v1/schedules/{namespace}/{name}/resume" ->
+              "{}";
           case "POST /v1/runs/{id}/resolve" -> "{action: retry}";
           case "POST /v1/runs/{id}/migrate" -> "{workflowVersion: '1.0.0', dryRun: true}";
           case "POST /v1/runs/{id}/fork" -> "{atSeq: 1}";

@@ -144,6 +144,8 @@ unrelated:
     /v1/workflows/{namespace}/{name}/{version}: GET DELETE
     /v1/schedules: GET
     /v1/schedules/{namespace}/{name}/adopt: POST
+    /v1/schedules/{namespace}/{name}/pause: POST
+    /v1/schedules/{namespace}/{name}/resume: POST
     /v1/tools: GET
     /v1/tools/{name}: GET PUT DELETE
     /v1/toolsets: GET

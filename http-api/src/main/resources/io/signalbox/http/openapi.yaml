@@ -510,6 +510,8 @@ paths:
         - {name: waitingFor, in: query, description: Returns only runs that are waiting for an approval or a connection or for an unknown outcome to be resolved., schema: {enum: [approval, outcome, connection]}}
         - {name: hidden, in: query, description: Includes the hidden runs of standalone tool calls and messages., schema: {type: boolean}}
         - {name: trials, in: query, description: "With `false`, the runs of evaluations and model comparisons are left out.", schema: {type: boolean}}
+        - {name: orderBy, in: query, description: "The field that sorts the whole list, with a minus for the largest first. The default is `-startedAt`. Other fields are refused with `limit_exceeded` if more than 10,000 items match, or if finding them takes three seconds.", schema: {enum: [startedAt, -startedAt, duration, -duration, costMicros, -costMicros]}}
+        - {$ref: "#/components/parameters/Count"}
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/Cursor"}
       responses:
@@ -598,6 +600,8 @@ paths:
         - {name: state, in: query, schema: {enum: [open, watching, muted, resolved]}}
         - {name: unfinished, in: query, description: Whether the problem has runs to repair., schema: {type: boolean}}
         - {name: overview, in: query, description: "Adds `error`, `trend`, `customerCount`, `latestCustomers` and `told` to as many rows as three seconds allow.", schema: {type: boolean}}
+        - {name: orderBy, in: query, description: "The field that sorts the whole list, with a minus for the largest first.", schema: {enum: [lastAt, -lastAt, runs, -runs, unfinishedRuns, -unfinishedRuns]}}
+        - {$ref: "#/components/parameters/Count"}
         - {name: team, in: query, schema: {type: string}}
         - {name: agent, in: query, schema: {type: string}}
         - {name: workflow, in: query, description: A workflow in the form `NAMESPACE/NAME`., schema: {type: string}}
@@ -606,7 +610,7 @@ paths:
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/Cursor"}
       responses:
-        "200": {description: A page of problems., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/ProblemGroup"}}, nextCursor: {type: string}}}}}}
+        "200": {description: A page of problems., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/ProblemGroup"}}, nextCursor: {type: string}, total: {$ref: "#/components/schemas/ListTotal"}, totalIsExact: {$ref: "#/components/schemas/ListTotalIsExact"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/problems/{id}:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}]
@@ -1075,6 +1079,8 @@ paths:
         - {name: failed, in: query, description: Returns only calls whose status is not 200., schema: {type: boolean, default: false}}
         - {name: from, in: query, description: A time or the first day in UTC., schema: {type: string}}
         - {name: to, in: query, description: The time at which the period ends or the last day in UTC., schema: {type: string}}
+        - {name: orderBy, in: query, description: "The field that sorts the whole list, with a minus for the largest first. The default is `-startedAt`. Other fields are refused with `limit_exceeded` if more than 10,000 items match, or if finding them takes three seconds.", schema: {enum: [startedAt, -startedAt, costMicros, -costMicros, latencyMs, -latencyMs, inputTokens, -inputTokens, outputTokens, -outputTokens]}}
+        - {$ref: "#/components/parameters/Count"}
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/Cursor"}
       responses:
@@ -1085,7 +1091,7 @@ paths:
               schema:
                 type: object
                 required: [items]
-                properties: {items: {type: array, items: {$ref: "#/components/schemas/ModelCall"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+                properties: {items: {type: array, items: {$ref: "#/components/schemas/ModelCall"}}, nextCursor: {type: string}, total: {$ref: "#/components/schemas/ListTotal"}, totalIsExact: {$ref: "#/components/schemas/ListTotalIsExact"}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/threads:
     get:
@@ -1499,6 +1505,7 @@ paths:
         one catch-up run is started, however many were missed.
       tags: [events]
       parameters:
+        - {name: recentRuns, in: query, description: "Adds `recentRuns` in the namespaces in which the caller has `run:read`.", schema: {type: boolean, default: false}}
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/Cursor"}
       responses:
@@ -1552,6 +1559,7 @@ paths:
         - {name: decidedByMe, in: query, description: "Returns only approvals on which the caller has voted, latest vote first.", schema: {type: boolean, default: false}}
         - {name: q, in: query, description: "With `mine` or `decidedByMe`, words that must all occur in the ID, title, tool, requester, details or arguments, in any case.", schema: {type: string, maxLength: 200}}
         - {name: count, in: query, description: "With `mine` or `decidedByMe`, adds `total` to the page.", schema: {type: boolean, default: false}}
+        - {name: orderBy, in: query, description: "Sorts by `requestedAt` with `mine`, or by `votedAt` with `decidedByMe`. A minus puts the latest first.", schema: {enum: [requestedAt, -requestedAt, votedAt, -votedAt]}}
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/Cursor"}
       responses:
@@ -3766,6 +3774,34 @@ paths:
         - {name: schedules, in: query, description: "Whether the person's schedules pause until a lead adopts them. The default is `keep`, unless `signalbox.runtime.schedules.pause-on-offboarding` is set.", schema: {enum: [pause, keep]}}
         - {name: issuedKeys, in: query, description: "Whether the service keys that the person issued are revoked too, which needs `admin:key:write`. The default is `keep`.", schema: {enum: [revoke, keep]}}
       responses: {"200": {description: The person and what they owned., content: {application/json: {schema: {$ref: "#/components/schemas/Person"}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/schedules/{namespace}/{name}/pause:
+    parameters: [{name: namespace, in: path, required: true, schema: {type: string}}, {name: name, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: pauseSchedule
+      summary: Pause a schedule
+      description: >-
+        Keeps the schedule from starting runs until it is resumed, also if a version with another schedule is deployed. Runs that have
+        started continue. The caller must be able to change the workflow.
+      tags: [events]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      responses:
+        "200": {description: The schedule is paused., content: {application/json: {schema: {type: object, required: [id, pause], properties: {id: {type: string}, pause: {$ref: "#/components/schemas/SchedulePause"}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/schedules/{namespace}/{name}/resume:
+    parameters: [{name: namespace, in: path, required: true, schema: {type: string}}, {name: name, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: resumeSchedule
+      summary: Resume a schedule
+      description: >-
+        Ends a user's pause. Start times that have passed are skipped, and an `after` schedule whose time has passed waits its whole
+        interval again. A schedule that an offboarding has paused must still be adopted.
+      tags: [events]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      responses:
+        "200": {description: The schedule is resumed., content: {application/json: {schema: {type: object, required: [id], properties: {id: {type: string}, skippedSince: {type: string, format: date-time, description: The first start time that was skipped.}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/schedules/{namespace}/{name}/adopt:
     parameters: [{name: namespace, in: path, required: true, schema: {type: string}}, {name: name, in: path, required: true, schema: {type: string}}]
     post:
@@ -4973,6 +5009,7 @@ components:
     bearer: {type: http, scheme: bearer, description: An API key.}
   parameters:
     ToolSearch: {name: search, in: query, description: Whether to list only `find_tools` and `call_tool` instead of all tools., schema: {type: boolean}}
+    Count: {name: count, in: query, description: "Adds `total` to the page.", schema: {type: boolean, default: false}}
     ModelName: {name: model, in: path, required: true, description: The name of a model or route. It may contain slashes., schema: {type: string}}
     CallTeam: {name: team, in: query, description: "The team that pays.", schema: {type: string}}
     CallPerson: {name: person, in: query, description: "A person, with or without `user:`.", schema: {type: string}}
@@ -6142,6 +6179,18 @@ components:
         lastRun: {type: string}
         runsFor: {type: string, description: "The person who deployed this version, or the principal that has adopted the schedule."}
         pausedAt: {type: string, format: date-time, description: "Present while an offboarding has paused the schedule, which then has no `nextAt`."}
+        pause: {$ref: "#/components/schemas/SchedulePause"}
+        recentRuns:
+          type: array
+          maxItems: 5
+          description: The last runs that the schedule has started, newest first. They are its last run and those among the workflow's newest 100.
+          items: {type: object, required: [id, status, startedAt], properties: {id: {type: string}, status: {$ref: "#/components/schemas/RunStatus"}, startedAt: {type: string, format: date-time}}}
+
+    SchedulePause:
+      type: object
+      description: A user's pause of a schedule, which then has no `nextAt`.
+      required: [at, by]
+      properties: {at: {type: string, format: date-time}, by: {type: string}}
     CausingPeople:
       type: array
       description: The people who caused a run, and who therefore cannot approve it. It is absent if no person did.
@@ -6184,10 +6233,14 @@ components:
         waitingFor: {type: array, items: {type: string}}
         startedBy: {type: string, description: "The principal, event or run that started the run."}
         costMicros: {type: integer, description: "The cost of the run's model calls in millionths of a US dollar, without those of child runs. Absent if it has no call with a price."}
+    ListTotal: {type: integer, description: "With `count`, the number of matches on this page and all later ones."}
+
+    ListTotalIsExact: {type: boolean, description: "False if the count stopped at 10,000 or after a second, so that there are more."}
+
     RunPage:
       type: object
       required: [items]
-      properties: {items: {type: array, items: {$ref: "#/components/schemas/RunLine"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/RunLine"}}, nextCursor: {type: string}, total: {$ref: "#/components/schemas/ListTotal"}, totalIsExact: {$ref: "#/components/schemas/ListTotalIsExact"}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     HistoryEvent:
       type: object
       required: [seq, time, type, task, data]
@@ -8235,6 +8288,7 @@ components:
         target: {type: object, required: [kind, name], properties: {kind: {enum: [tool, model, step]}, name: {type: string}}}
         runs: {type: integer, description: The number of affected runs that the caller may list.}
         unfinishedRuns: {type: integer, description: "The number of those that are faulted or wait with an unknown outcome, and are not dismissed, up to 10,000."}
+        repaired: {type: boolean, description: "True if the problem is not resolved yet, but no run is unfinished and the newest one was continued after its failure."}
         dismissedRuns: {type: integer, description: "In the response to a change, the number of runs that it has dismissed."}
         closedRuns: {type: integer, description: "In the response to `state: resolved`, the number of unfinished runs that it has not dismissed. A repair covers them until the problem returns."}
         since: {type: string, format: date-time}

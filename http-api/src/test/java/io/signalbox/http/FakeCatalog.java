@@ -31,6 +31,7 @@ import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.support.concurrent.ClientPolicy;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.view.Views.SchedulePause;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -276,6 +277,16 @@ final class FakeCatalog implements Catalog {
     @Override
     public CompletionStage<Boolean> adopt(Principal by, String namespace, String name) {
       return answer(() -> false);
+    }
+
+    @Override
+    public CompletionStage<SchedulePause> pauseSchedule(Principal by, String schedule) {
+      return answer(() -> new SchedulePause(FakeBackendState.T, by.id()));
+    }
+
+    @Override
+    public CompletionStage<Optional<Instant>> resumeSchedule(String tenant, String schedule) {
+      return answer(Optional::empty);
     }
 
     @Override

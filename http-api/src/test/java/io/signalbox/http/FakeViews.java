@@ -8,11 +8,13 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.concurrent.ClientPolicy;
 import io.signalbox.protocol.view.AffectedRun;
 import io.signalbox.protocol.view.ApprovalInbox;
+import io.signalbox.protocol.view.ListRequest;
 import io.signalbox.protocol.view.RunSubject;
 import io.signalbox.protocol.view.Views;
 import java.time.Duration;
@@ -31,7 +33,7 @@ record FakeViews(FakeBackendState world) implements Views {
 
   @Override
   public CompletionStage<Page<RunRow>> listRuns(
-      RunFilter filter, int limit, Optional<String> cursor) {
+      RunFilter filter, List<String> namespaces, ListRequest request) {
     return completedStage(
         page(
             List.of(
@@ -65,7 +67,7 @@ record FakeViews(FakeBackendState world) implements Views {
   @Override
   public CompletionStage<ApprovalInbox> listInbox(
       Principal by, Instant now, ApprovalInbox.Query query) {
-    return completedStage(new ApprovalInbox(page(List.of(), query.cursor()), Optional.empty()));
+    return completedStage(new ApprovalInbox(page(List.of(), query.page().cursor())));
   }
 
   @Override
@@ -135,8 +137,15 @@ record FakeViews(FakeBackendState world) implements Views {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty())),
             cursor));
+  }
+
+  @Override
+  public CompletionStage<Map<WorkflowRef, List<ScheduledRun>>> listScheduledRuns(
+      String tenant, Visibility visibility, List<WorkflowRef> schedules) {
+    return completedStage(Map.of());
   }
 
   @Override

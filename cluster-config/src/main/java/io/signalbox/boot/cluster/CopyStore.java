@@ -41,7 +41,7 @@ public record CopyStore(Database database, CopyFreeze freeze) implements CopyFre
         from run_view where ended_at is null
         union all
         select 3, format('%s: schedule %s (%s %s)', tenant, id, kind, expression), '', '', ''
-        from schedule where paused_at is null) pending
+        from schedule where paused_at is null and user_paused_at is null) pending
       order by rank, item limit 200
       """;
 

@@ -20,6 +20,7 @@ import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.protocol.thread.ThreadStore;
 import io.signalbox.protocol.thread.UsageQuery;
+import io.signalbox.protocol.view.ListRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -252,6 +253,46 @@ class CallLogTest {
     assertThatThrownBy(
             () -> threads.log.listThreads(threads.all(), CallLog.CallFilter.of(Map.of()), forged))
         .hasMessageContaining("cursor");
+  }
+
+  @Test
+  void callsAreSortedAndCountedBeyondTheirPage() {
+    List<Long> tokens = List.of(20L, 50L, 10L, 40L, 30L);
+    for (int i = 0; i < tokens.size(); i++) {
+      TokenUsage usage = TokenUsage.of(tokens.get(i), 1);
+      threads.answer(
+          threads.attempt(
+              threads.store(chat("c" + i)),
+              i == 3 ? "q/other" : "q/n",
+              usage,
+              NOON.plusSeconds(i)));
+    }
+    assertThat(inputTokens(Map.of(), "inputTokens", true)).containsExactly(50L, 40L, 30L, 20L, 10L);
+    assertThat(inputTokens(Map.of(), "startedAt", false)).isEqualTo(tokens);
+    assertThat(inputTokens(Map.of("model", "q/n"), "inputTokens", false))
+        .containsExactly(10L, 20L, 30L, 50L);
+    assertThat(inputTokens(Map.of("model", "q/n"), "startedAt", false))
+        .containsExactly(20L, 50L, 10L, 30L);
+  }
+
+  /**
+   * Reads pages of two calls, and checks that each has counted exactly the calls from its start.
+   */
+  private List<Long> inputTokens(Map<String, String> values, String field, boolean isDescending) {
+    var order = Optional.of(new ListRequest.Order(field, isDescending));
+    List<Long> tokens = new ArrayList<>();
+    List<Integer> totals = new ArrayList<>();
+    Optional<String> cursor = Optional.empty();
+    do {
+      var request = new ListRequest(2, cursor, order, true);
+      CallLog.Page page =
+          threads.log.listCalls(threads.all(), CallLog.CallFilter.of(values), request);
+      totals.add(tokens.size() + page.total().orElseThrow().count());
+      page.items().forEach(it -> tokens.add(it.path("inputTokens").asLong()));
+      cursor = page.nextCursor();
+    } while (cursor.isPresent());
+    assertThat(totals).containsOnly(tokens.size());
+    return tokens;
   }
 
   private List<String> callIds(Optional<String> id, boolean failedOnly) {

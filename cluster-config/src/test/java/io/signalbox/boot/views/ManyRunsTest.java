@@ -11,6 +11,8 @@ import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.view.ListRequest;
+import io.signalbox.protocol.view.ListTotal;
 import io.signalbox.protocol.view.Views;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
@@ -158,6 +160,28 @@ class ManyRunsTest {
             .as("%s", filter)
             .isBetween(1L, scanned + RUNS / 10L);
       }
+    }
+  }
+
+  @Test
+  void aCountAndASortStopAtTheirBound() throws SQLException {
+    var count = new ListRequest(50, Optional.empty(), Optional.empty(), true);
+    var longest =
+        new ListRequest(
+            50, Optional.empty(), Optional.of(new ListRequest.Order("duration", true)), true);
+    ViewsHarness harness = views.orElseThrow();
+    Views.RunFilter all = ViewsHarness.all("t");
+    for (int round = 0; round < ROUNDS; round++) {
+      long before = rowsRead("run_view");
+      assertThat(harness.ask(it -> it.listRuns(all, List.of("*"), count)).total())
+          .contains(new ListTotal(10_000, false));
+      assertThat(harness.refusal(it -> it.listRuns(all, List.of("*"), longest)).toString())
+          .contains("too long to be sorted");
+      assertThat(rowsRead("run_view") - before).isLessThan(RUNS / 4);
+    }
+    for (ListRequest request : List.of(count, longest)) {
+      assertThat(harness.ask(it -> it.listRuns(all, List.of("ns3"), request)).total())
+          .contains(new ListTotal(10_000, true));
     }
   }
 

@@ -24,6 +24,8 @@ import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.view.ApprovalInbox;
+import io.signalbox.protocol.view.ListRequest;
+import io.signalbox.protocol.view.ListTotal;
 import io.signalbox.protocol.view.Views;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
@@ -181,7 +183,8 @@ class UserOverviewTest {
 
   private static Views.Page<ApprovalInbox.Entry> page(
       Principal by, int limit, Optional<String> cursor) {
-    var query = new ApprovalInbox.Query(ApprovalInbox.Folder.WAITING, "", false, limit, cursor);
+    var query =
+        new ApprovalInbox.Query(ApprovalInbox.Folder.WAITING, "", ListRequest.of(limit, cursor));
     return views.orElseThrow().ask(it -> it.listInbox(by, NOW, query)).page();
   }
 
@@ -207,17 +210,20 @@ class UserOverviewTest {
         """;
     Principal clerk = person("user:carl", "clerk", "*");
     var query =
-        new ApprovalInbox.Query(ApprovalInbox.Folder.WAITING, "", true, 1, Optional.empty());
+        new ApprovalInbox.Query(
+            ApprovalInbox.Folder.WAITING,
+            "",
+            new ListRequest(1, Optional.empty(), Optional.empty(), true));
     try {
       DATABASE.database().callOrRefuse(it -> Sql.update(it, copy));
-      assertThat(views.orElseThrow().ask(it -> it.listInbox(clerk, NOW, query)).total())
-          .contains(new ApprovalInbox.Total(10_000, false));
+      assertThat(views.orElseThrow().ask(it -> it.listInbox(clerk, NOW, query)).page().total())
+          .contains(new ListTotal(10_000, false));
       DATABASE
           .database()
           .callOrRefuse(
               it -> Sql.update(it, "delete from approval_view where id like 'copy-____%'"));
-      assertThat(views.orElseThrow().ask(it -> it.listInbox(clerk, NOW, query)).total())
-          .contains(new ApprovalInbox.Total(1000, true));
+      assertThat(views.orElseThrow().ask(it -> it.listInbox(clerk, NOW, query)).page().total())
+          .contains(new ListTotal(1000, true));
     } finally {
       DATABASE
           .database()

@@ -9,6 +9,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.support.json.UntrustedJson;
+import io.signalbox.protocol.view.ListTotal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +50,14 @@ public final class ListResponses {
         !skipped.isEmpty() && call.caller().rights().allowsInAllNamespaces(call.permission());
     var shownIds = skipped.stream().map(it -> Optional.of(it).filter(_ -> showsIds)).toList();
     return response(items, nextCursor, shownIds);
+  }
+
+  /** Adds the count to a page, if it was asked for. */
+  public static ApiResponse.JsonResponse withTotal(
+      ApiResponse.JsonResponse page, Optional<ListTotal> total) {
+    ObjectNode body = (ObjectNode) page.body().orElseThrow();
+    total.ifPresent(it -> body.put("total", it.count()).put("totalIsExact", it.isExact()));
+    return page;
   }
 
   /** Renders a page of catalog resources. */

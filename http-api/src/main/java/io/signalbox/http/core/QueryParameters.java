@@ -2,12 +2,14 @@ package io.signalbox.http.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.view.ListRequest;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Parses typed query parameters and builds paginated list responses. */
 public final class QueryParameters {
@@ -89,6 +91,17 @@ public final class QueryParameters {
           "The query parameter " + name + " must be one of " + options + ".");
     }
     return value;
+  }
+
+  /**
+   * Reads the page, {@code count} and {@code orderBy}, which is one of the fields or its negation.
+   */
+  public static ListRequest listRequest(ApiCall call, String... fields) {
+    List<String> orders = Stream.of(fields).flatMap(it -> Stream.of(it, "-" + it)).toList();
+    Optional<ListRequest.Order> order =
+        choice(call, "orderBy", orders)
+            .map(it -> new ListRequest.Order(it.replace("-", ""), it.startsWith("-")));
+    return new ListRequest(limit(call), cursor(call), order, flag(call, "count"));
   }
 
   /** Returns whether the parameter is {@code true}. It may otherwise be false or absent. */

@@ -89,6 +89,13 @@ public record NamespaceScopeGuard(ModuleClients modules) {
     return call.isLimitedToOwn() || call.caller().rights().allowsInAllNamespaces(call.permission());
   }
 
+  /** Returns the patterns of the namespaces that the caller {@linkplain #canSee can see}. */
+  public static List<String> visibleNamespaces(ApiCall call) {
+    return isAllowedEverywhere(call)
+        ? List.of("*")
+        : call.caller().rights().namespacesOf(call.permission());
+  }
+
   /** Returns whether the caller has the endpoint's permission in this namespace. */
   public static boolean canSee(ApiCall call, String namespace) {
     return call.isLimitedToOwn() || call.caller().rights().allowsIn(namespace, call.permission());

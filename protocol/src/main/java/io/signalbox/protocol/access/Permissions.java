@@ -44,6 +44,11 @@ public record Permissions(List<Set<Grant>> sets) {
     return allSetsAllow(grant -> grant.coversAllNamespaces(permission));
   }
 
+  /** Returns the patterns of the namespaces in which the permission is allowed. */
+  public List<String> namespacesOf(String permission) {
+    return simplified().stream().filter(it -> it.covers(permission)).map(Grant::namespace).toList();
+  }
+
   /** Returns whether these permissions allow everything that the others allow. */
   public boolean includes(Permissions other) {
     // A pattern that matches the text of another pattern matches all that the other one matches.

@@ -10,6 +10,7 @@ import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.view.Views.HistoryEvent;
+import io.signalbox.protocol.view.Views.SchedulePause;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,12 @@ public interface WorkflowCatalog {
 
   /** Lets the principal take the place of the workflow's authors, and returns whether it exists. */
   CompletionStage<Boolean> adopt(Principal by, String namespace, String name);
+
+  /** Keeps the schedule {@code NAMESPACE/NAME} from starting runs, also in its later versions. */
+  CompletionStage<SchedulePause> pauseSchedule(Principal by, String schedule);
+
+  /** Ends that pause without making up for it, and returns the first start time that it skips. */
+  CompletionStage<Optional<Instant>> resumeSchedule(String tenant, String schedule);
 
   /** Finds the credentials that the versions of a workflow hold in plain text. */
   CompletionStage<List<String>> findCredentials(String tenant, WorkflowRef workflow);

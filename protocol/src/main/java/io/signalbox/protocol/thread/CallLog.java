@@ -13,6 +13,8 @@ import io.signalbox.protocol.approval.UserRequest;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.view.ListRequest;
+import io.signalbox.protocol.view.ListTotal;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +75,11 @@ public interface CallLog {
   record PageRequest(int limit, Optional<String> cursor) {}
 
   /** Some items of a list, and the cursor of the next page if there is one. */
-  record Page(List<ObjectNode> items, Optional<String> nextCursor) {
+  record Page(List<ObjectNode> items, Optional<String> nextCursor, Optional<ListTotal> total) {
+    public Page(List<ObjectNode> items, Optional<String> nextCursor) {
+      this(items, nextCursor, Optional.empty());
+    }
+
     public Page {
       items = List.copyOf(items);
     }
@@ -151,7 +157,15 @@ public interface CallLog {
   record PastResponse(ModelCallRecord call, JsonNode body) {}
 
   /** Lists calls, newest first. */
-  Page listCalls(Visibility visibility, CallFilter filter, PageRequest page);
+  default Page listCalls(Visibility visibility, CallFilter filter, PageRequest page) {
+    return listCalls(visibility, filter, ListRequest.of(page.limit(), page.cursor()));
+  }
+
+  /**
+   * Lists and counts calls, by {@code startedAt}, {@code costMicros}, {@code latencyMs}, {@code
+   * inputTokens} or {@code outputTokens}.
+   */
+  Page listCalls(Visibility visibility, CallFilter filter, ListRequest page);
 
   /**
    * Returns the user's latest words in each of these calls that added any, by the call's id. The

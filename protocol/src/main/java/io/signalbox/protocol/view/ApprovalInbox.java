@@ -4,13 +4,8 @@ import io.signalbox.protocol.run.ApprovalView;
 import java.time.Instant;
 import java.util.Optional;
 
-/**
- * One page of a person's own approvals.
- *
- * @param total the number of matches from the page's start to the end of the list, if it was asked
- *     for
- */
-public record ApprovalInbox(Views.Page<Entry> page, Optional<Total> total) {
+/** One page of a person's own approvals. */
+public record ApprovalInbox(Views.Page<Entry> page) {
   /** The lists of an inbox. */
   public enum Folder {
     /** The open requests that the person can decide, by earliest expiry and then by age. */
@@ -23,16 +18,13 @@ public record ApprovalInbox(Views.Page<Entry> page, Optional<Total> total) {
    * Selects a page.
    *
    * @param words the words that each approval must contain, or a blank text
+   * @param page its order is by the time of the request, or of the vote in {@link Folder#DECIDED}
    */
-  public record Query(
-      Folder folder, String words, boolean counts, int limit, Optional<String> cursor) {}
+  public record Query(Folder folder, String words, ListRequest page) {}
 
   /** An approval, with the person's vote in the folder {@link Folder#DECIDED}. */
   public record Entry(ApprovalView approval, Optional<OwnVote> vote) {}
 
   /** The person's latest vote, which may have answered an earlier request of the approval. */
   public record OwnVote(String decision, Instant at) {}
-
-  /** A count, which is a lower bound if the list was too long to be read to its end. */
-  public record Total(int count, boolean isExact) {}
 }

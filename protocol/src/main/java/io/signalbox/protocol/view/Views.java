@@ -27,7 +27,19 @@ public interface Views {
   Views withPolicy(ClientPolicy policy);
 
   /** Lists the runs that match the filter, newest first. */
-  CompletionStage<Page<RunRow>> listRuns(RunFilter filter, int limit, Optional<String> cursor);
+  default CompletionStage<Page<RunRow>> listRuns(
+      RunFilter filter, int limit, Optional<String> cursor) {
+    return listRuns(filter, List.of("*"), ListRequest.of(limit, cursor));
+  }
+
+  /**
+   * Lists and counts the runs that match the filter, by {@code startedAt}, {@code duration} or
+   * {@code costMicros}.
+   *
+   * @param namespaces the patterns of the only namespaces to list
+   */
+  CompletionStage<Page<RunRow>> listRuns(
+      RunFilter filter, List<String> namespaces, ListRequest page);
 
   /**
    * Lists the approvals of the runs that a principal may read and those that ask it, newest first.
@@ -79,6 +91,10 @@ public interface Views {
    */
   CompletionStage<Page<ScheduleRow>> listSchedules(
       String tenant, Optional<List<String>> workflows, int limit, Optional<String> cursor);
+
+  /** Returns the latest runs of each schedule that the caller may list, newest first. */
+  CompletionStage<Map<WorkflowRef, List<ScheduledRun>>> listScheduledRuns(
+      String tenant, Visibility visibility, List<WorkflowRef> schedules);
 
   /** Lists an agent's sessions, most recently active first. */
   CompletionStage<Sessions> listSessions(SessionFilter filter, int limit, Optional<String> cursor);
@@ -158,7 +174,15 @@ public interface Views {
       boolean withReplays) {}
 
   /** A page of a list, and the ids of the items that could not be read. */
-  record Page<T>(List<T> items, Optional<String> nextCursor, List<String> unreadable) {
+  record Page<T>(
+      List<T> items,
+      Optional<String> nextCursor,
+      List<String> unreadable,
+      Optional<ListTotal> total) {
+    public Page(List<T> items, Optional<String> nextCursor, List<String> unreadable) {
+      this(items, nextCursor, unreadable, Optional.empty());
+    }
+
     public Page {
       items = List.copyOf(items);
       unreadable = List.copyOf(unreadable);
@@ -294,6 +318,7 @@ public interface Views {
    * @param lastAt the scheduled time of the last start, whose run is {@code lastRun}
    * @param runsFor the person who deployed it, or the principal that has adopted it
    * @param pausedAt the time at which an offboarding paused it
+   * @param pause present while a user has paused it
    */
   record ScheduleRow(
       WorkflowRef workflow,
@@ -303,7 +328,14 @@ public interface Views {
       Optional<Instant> lastAt,
       Optional<String> lastRun,
       Optional<String> runsFor,
-      Optional<Instant> pausedAt) {}
+      Optional<Instant> pausedAt,
+      Optional<SchedulePause> pause) {}
+
+  /** The time at which a principal paused a schedule. */
+  record SchedulePause(Instant at, String by) {}
+
+  /** A run that a schedule has started. */
+  record ScheduledRun(String id, String status, Instant startedAt) {}
 
   /**
    * One event of a run's history.

@@ -249,7 +249,7 @@ public final class JdbcPersonDirectory implements PersonDirectory {
           where tenant = ? and principal = ? and revoked_at is null order by id limit ?)
         union all (select 'issuedKey', id, principal from api_key
                   where tenant = ? and issued_by = ? and %s order by id limit ?)
-                union all (select 'schedule', id, case when paused_at is null then 'active' else 'paused' end
+                union all (select 'schedule', id, case when paused_at is null and user_paused_at is null then 'active' else 'paused' end
                   from schedule where tenant = ? and (%s = ? or (id = any (?) and adopted_by is null))
                   order by id limit ?)
                 union all (select 'run', id, status from run_view

@@ -21,6 +21,8 @@ import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.view.Views.SchedulePause;
+import io.signalbox.runtime.event.schedule.ScheduleTable;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -115,6 +117,21 @@ record WorkflowCatalogClient(CatalogClient client, NodeCatalog node) implements 
   @Override
   public CompletionStage<Boolean> adopt(Principal by, String namespace, String name) {
     return client.change(by.tenant(), it -> SafeDefaultsTable.adopt(it, by, namespace, name) > 0);
+  }
+
+  @Override
+  public CompletionStage<SchedulePause> pauseSchedule(Principal by, String schedule) {
+    return client.change(
+        by.tenant(),
+        connection -> {
+          node.formatLevel.ifPresent(it -> it.require(13, "Pausing a schedule"));
+          return ScheduleTable.pauseByUser(connection, by.tenant(), schedule, by.id());
+        });
+  }
+
+  @Override
+  public CompletionStage<Optional<Instant>> resumeSchedule(String tenant, String schedule) {
+    return client.change(tenant, it -> ScheduleTable.resume(it, tenant, schedule));
   }
 
   @Override

@@ -11,7 +11,7 @@ import io.signalbox.protocol.view.ApprovalInbox;
 import io.signalbox.protocol.view.ApprovalInbox.Entry;
 import io.signalbox.protocol.view.ApprovalInbox.Folder;
 import io.signalbox.protocol.view.ApprovalInbox.OwnVote;
-import io.signalbox.protocol.view.ApprovalInbox.Total;
+import io.signalbox.protocol.view.ListTotal;
 import io.signalbox.protocol.view.Views.Page;
 import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
@@ -44,7 +44,7 @@ record ApprovalInboxReader(Connection connection, Principal by, Instant now) {
       Optional<OwnVote> vote) {}
 
   ApprovalInbox read(ApprovalInbox.Query query) throws SQLException {
-    int size = Math.clamp(query.limit(), 1, PageQuery.MAX_SIZE);
+    int size = Math.clamp(query.page().limit(), 1, PageQuery.MAX_SIZE);
     List<String> words =
         Pattern.compile("\\s+")
             .splitAsStream(query.words().strip().toLowerCase(Locale.ROOT))
@@ -52,15 +52,19 @@ record ApprovalInboxReader(Connection connection, Principal by, Instant now) {
             .toList();
     List<Entry> found = new ArrayList<>();
     List<String> unreadable = new ArrayList<>();
-    Optional<PageCursor> scanned = query.cursor().map(PageQuery::parseCursor);
+    Optional<PageCursor> scanned = query.page().cursor().map(PageQuery::parseCursor);
     Optional<PageCursor> pageEnd = scanned;
     int matches = 0;
     boolean isAtEnd = false;
     for (int read = 0;
-        read < MAX_SCANNED && !isAtEnd && (query.counts() || matches <= size);
+        read < MAX_SCANNED && !isAtEnd && (query.page().counts() || matches <= size);
         read += BATCH_SIZE) {
       List<Candidate> batch =
-          query.folder() == Folder.WAITING ? readWaiting(scanned) : readDecided(scanned);
+          query.folder() == Folder.DECIDED
+              ? readDecided(scanned, query.page().isAscending())
+              : query.page().order().isPresent()
+                  ? readWaitingByAge(scanned, query.page().isAscending())
+                  : readWaiting(scanned);
       for (Candidate it : batch) {
         scanned = Optional.of(it.cursor());
         boolean isMatch =
@@ -80,8 +84,11 @@ record ApprovalInboxReader(Connection connection, Principal by, Instant now) {
     Optional<String> next =
         isAtEnd && matches <= size ? Optional.empty() : pageEnd.map(PageCursor::encode);
     return new ApprovalInbox(
-        new Page<>(found, next, unreadable),
-        Optional.of(new Total(matches, isAtEnd)).filter(_ -> query.counts()));
+        new Page<>(
+            found,
+            next,
+            unreadable,
+            Optional.of(new ListTotal(matches, isAtEnd)).filter(_ -> query.page().counts())));
   }
 
   private boolean belongsTo(Folder folder, Candidate it) {
@@ -145,17 +152,46 @@ record ApprovalInboxReader(Connection connection, Principal by, Instant now) {
         by.approverNames().toList());
   }
 
-  private List<Candidate> readDecided(Optional<PageCursor> after) throws SQLException {
-    PageCursor from = after.orElse(new PageCursor(Instant.parse("9999-12-31T00:00:00Z"), ""));
+  private List<Candidate> readWaitingByAge(Optional<PageCursor> after, boolean isAscending)
+      throws SQLException {
+    PageCursor from = after.orElse(start(isAscending));
+    return select(
+        """
+        select a.id, a.requested_at as at, a.body, r.namespace, null as decision from approval_view a
+        join run_view r on r.tenant = a.tenant and r.id = a.run
+        where a.tenant = ? and a.status = 'open' and a.ends_at > ? and (a.requested_at, a.id) %1$s (?, ?)
+          and (? or a.asked = '{}' or a.asked && ?) and %%s
+        order by a.requested_at %2$s, a.id %2$s limit %%d
+        """
+            .formatted(isAscending ? ">" : "<", isAscending ? "asc" : "desc"),
+        by.tenant(),
+        now,
+        from.at(),
+        from.id(),
+        by.localAdmin(),
+        by.approverNames().toList());
+  }
+
+  private static PageCursor start(boolean isAscending) {
+    return new PageCursor(isAscending ? Instant.EPOCH : Instant.parse("9999-12-31T00:00:00Z"), "");
+  }
+
+  private List<Candidate> readDecided(Optional<PageCursor> after, boolean isAscending)
+      throws SQLException {
+    PageCursor from = after.orElse(start(isAscending));
     return select(
         """
         select a.id, v.at, a.body, r.namespace, v.decision from approval_vote v
         join approval_view a on a.tenant = v.tenant and a.id = v.approval
         join run_view r on r.tenant = a.tenant and r.id = a.run
-        where v.tenant = ? and v.voter = ? and (v.at, v.approval) < (?, ?) and %s
-        order by v.at desc, v.approval desc limit %d
-        """,
-        by.tenant(), by.id(), from.at(), from.id());
+        where v.tenant = ? and v.voter = ? and (v.at, v.approval) %1$s (?, ?) and %%s
+        order by v.at %2$s, v.approval %2$s limit %%d
+        """
+            .formatted(isAscending ? ">" : "<", isAscending ? "asc" : "desc"),
+        by.tenant(),
+        by.id(),
+        from.at(),
+        from.id());
   }
 
   private List<Candidate> select(String sql, Object... parameters) throws SQLException {

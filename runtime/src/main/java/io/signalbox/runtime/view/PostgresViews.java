@@ -20,6 +20,7 @@ import io.signalbox.protocol.support.concurrent.ClientPolicy;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
 import io.signalbox.protocol.view.AffectedRun;
 import io.signalbox.protocol.view.ApprovalInbox;
+import io.signalbox.protocol.view.ListRequest;
 import io.signalbox.protocol.view.Views;
 import io.signalbox.protocol.view.Views.Search;
 import io.signalbox.protocol.view.Views.Spent;
@@ -75,8 +76,8 @@ public record PostgresViews(
 
   @Override
   public CompletionStage<Page<RunRow>> listRuns(
-      RunFilter filter, int limit, Optional<String> cursor) {
-    return query(filter.tenant(), it -> RunListQuery.page(it, filter, limit, cursor));
+      RunFilter filter, List<String> namespaces, ListRequest page) {
+    return query(filter.tenant(), it -> RunListQuery.page(it, filter, namespaces, page));
   }
 
   @Override
@@ -147,12 +148,20 @@ public record PostgresViews(
     PageQuery page = new PageQuery("schedule", "created_at", tenant);
     workflows.ifPresent(it -> page.where("id = any (?)", it));
     String columns =
-        "namespace, name, version, kind, expression, case when paused_at is null then next_at end as next_at, last_at, last_run, paused_at, "
+        "namespace, name, version, kind, expression, case when "
+            + ScheduleTable.IS_ACTIVE
+            + " then next_at end as next_at, last_at, last_run, paused_at, user_paused_at, user_paused_by, "
             + ScheduleTable.PERSON
             + " as runs_for";
     return query(
         tenant,
         it -> page.read(it, columns, limit, cursor, PostgresViews::readSchedule, Page::new));
+  }
+
+  @Override
+  public CompletionStage<Map<WorkflowRef, List<ScheduledRun>>> listScheduledRuns(
+      String tenant, Visibility visibility, List<WorkflowRef> schedules) {
+    return query(tenant, it -> RunListQuery.ofSchedules(it, tenant, visibility, schedules));
   }
 
   @Override
@@ -243,7 +252,8 @@ public record PostgresViews(
         Sql.optionalInstant(row, "last_at"),
         Sql.optionalText(row, "last_run"),
         Sql.optionalText(row, "runs_for"),
-        Sql.optionalInstant(row, "paused_at"));
+        Sql.optionalInstant(row, "paused_at"),
+        ScheduleTable.readPause(row));
   }
 
   private Events readHistory(Connection connection, RunId run, long after, int limit)
@@ -393,9 +403,7 @@ public record PostgresViews(
                   new ApprovalInbox.Query(
                       ApprovalInbox.Folder.WAITING,
                       "",
-                      false,
-                      PageQuery.MAX_SIZE,
-                      Optional.empty()))
+                      ListRequest.of(PageQuery.MAX_SIZE, Optional.empty())))
               .page()
               .items()
               .size();

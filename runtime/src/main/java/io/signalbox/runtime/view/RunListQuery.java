@@ -1,22 +1,29 @@
 package io.signalbox.runtime.view;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.google.common.collect.Maps;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.view.ListRequest;
 import io.signalbox.protocol.view.RunSubject;
 import io.signalbox.protocol.view.Views.Page;
 import io.signalbox.protocol.view.Views.RunFilter;
 import io.signalbox.protocol.view.Views.RunRow;
+import io.signalbox.protocol.view.Views.ScheduledRun;
 import io.signalbox.runtime.storage.CausedByColumn;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.SqlConditions;
 import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,10 +44,14 @@ public final class RunListQuery {
   private static final TypeReference<Map<String, String>> LABELS = new TypeReference<>() {};
   private static final TypeReference<List<String>> TEXTS = new TypeReference<>() {};
 
-  /**
-   * The starter and the cost are looked up for each page, so that a run stores neither twice. The
-   * tenant is compared as an expression to keep the index by time out of the plan.
-   */
+  /** The tenant is compared as an expression to keep the index by time out of the plan. */
+  private static final String COST =
+      """
+      (select cast(sum(cost_micros) as bigint) from model_call c
+        where c.run = run_view.id and c.tenant || '' = run_view.tenant)
+      """;
+
+  /** The starter and the cost are looked up for each page, so that a run stores neither twice. */
   private static final String COLUMNS =
       """
       namespace, workflow, version, status, labels, ended_at, waiting_for, owner, owner_team, end_user,
@@ -49,10 +60,13 @@ public final class RunListQuery {
           and e.seq_nr = 1 and e.action = 'run.start' limit 1),
         case when (namespace, workflow) = ('signalbox', 'ask-model') then owner end) as started_by,
       (select caused_by from run_view r where (r.tenant, r.id) = (run_view.tenant, run_view.id)) as caused_by,
-      (select cast(sum(cost_micros) as bigint) from model_call c
-        where c.run = run_view.id and c.tenant || '' = run_view.tenant) as cost_micros,
+      %s as cost_micros, %s
       """
-          + TARGET;
+          .formatted(COST, TARGET);
+
+  /** The orders besides that of time. A run that has not ended has no duration yet. */
+  private static final Map<String, String> SORT_VALUES =
+      Map.of("costMicros", COST, "duration", "extract(epoch from ended_at - started_at) * 1000000");
 
   /** Only an evaluation may start a run with such an ID. */
   private static final String TRIAL_ID = "^eval-[0-9a-f]{24}-(b[0-9]{1,15}-)?t[0-9]";
@@ -65,10 +79,14 @@ public final class RunListQuery {
   private static final Pattern RESPONSE_ID = Pattern.compile("(?:chatcmpl-|msg_|resp_)(.+)");
 
   static Page<RunRow> page(
-      Connection connection, RunFilter query, int limit, Optional<String> cursor)
+      Connection connection, RunFilter query, List<String> namespaces, ListRequest request)
       throws SQLException {
     PageQuery page = new PageQuery("run_view", "started_at", query.tenant());
     page.where(OwnerColumns.SQL.listed(query.visibility()));
+    if (!namespaces.contains("*")) {
+      page.where(
+          "namespace like any (cast(? as text[]))", SqlConditions.toLikePatterns(namespaces));
+    }
     VisibilitySql.Condition searchable = OwnerColumns.SQL.searchable(query.visibility());
     if (query.label().filter(it -> !it.startsWith(PARENT_LABEL)).isPresent()) {
       page.where(searchable);
@@ -129,8 +147,52 @@ public final class RunListQuery {
       Sql.forceCustomPlans(connection);
       page.include("logged_run");
     }
-    return page.read(
-        connection, COLUMNS, limit, cursor, row -> readRow(row, query.visibility()), Page::new);
+    Sql.RowMapper<RunRow> mapper = row -> readRow(row, query.visibility());
+    Optional<String> value = request.order().map(it -> SORT_VALUES.get(it.field()));
+    return value.isPresent()
+        ? page.readSorted(connection, COLUMNS, value.get(), request, mapper)
+        : page.read(connection, COLUMNS, request, mapper);
+  }
+
+  /** Looks among each workflow's newest runs, so that many runs by hand cost no more. */
+  static Map<WorkflowRef, List<ScheduledRun>> ofSchedules(
+      Connection connection, String tenant, Visibility visibility, List<WorkflowRef> schedules)
+      throws SQLException {
+    VisibilitySql.Condition listed = OwnerColumns.SQL.listed(visibility);
+    String sql =
+        """
+        select s.namespace, s.name, r.id, r.status, r.started_at
+        from unnest(cast(? as text[]), cast(? as text[])) w (namespace, name)
+        join schedule s on (s.tenant, s.namespace, s.name) = (?, w.namespace, w.name),
+        lateral (select * from (
+            (select id, status, started_at, owner, owner_team, end_user from run_view v
+              where (v.tenant, v.namespace, v.workflow) = (s.tenant, s.namespace, s.name) order by started_at desc limit 100)
+            union select id, status, started_at, owner, owner_team, end_user from run_view v where (v.tenant, v.id) = (s.tenant, s.last_run)) recent
+          where id ~ '^at-[0-9a-f-]{36}$' and %s order by started_at desc limit 5) r
+        order by r.started_at desc
+        """
+            .formatted(listed.sql());
+    Map<List<String>, List<ScheduledRun>> found = new HashMap<>();
+    Sql.forEach(
+        connection,
+        sql,
+        row ->
+            found
+                .computeIfAbsent(
+                    List.of(row.getString("namespace"), row.getString("name")),
+                    _ -> new ArrayList<>())
+                .add(
+                    new ScheduledRun(
+                        row.getString("id"),
+                        row.getString("status"),
+                        Sql.instant(row, "started_at"))),
+        OwnerColumns.parameters(
+            listed,
+            Sql.column(schedules, WorkflowRef::namespace),
+            Sql.column(schedules, WorkflowRef::name),
+            tenant));
+    return Maps.toMap(
+        schedules, it -> found.getOrDefault(List.of(it.namespace(), it.name()), List.of()));
   }
 
   /** Finds the run of a model call by its id in the call log or in the client's response. */

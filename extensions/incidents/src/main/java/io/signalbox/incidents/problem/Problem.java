@@ -30,6 +30,7 @@ import java.util.Optional;
  * @param subjects those of the runs that the reader may list
  * @param runs the number of affected runs that the reader may list
  * @param unfinishedRuns the number of those that need a repair, and that nobody has dismissed
+ * @param repaired whether it is not resolved yet, although its runs were continued and none is left
  * @param openings how often the problem has opened
  */
 public record Problem(
@@ -41,6 +42,7 @@ public record Problem(
     @JsonIgnore Evidence evidence,
     long runs,
     long unfinishedRuns,
+    boolean repaired,
     Instant lastAt,
     Optional<Instant> openedAt,
     int openings) {
@@ -137,6 +139,7 @@ public record Problem(
         Sql.json(row, "evidence", Evidence.class),
         row.getLong("runs"),
         row.getLong("unfinished"),
+        row.getBoolean("is_repaired"),
         Sql.instant(row, "last_at"),
         Sql.optionalInstant(row, "opened_at"),
         row.getInt("openings"));

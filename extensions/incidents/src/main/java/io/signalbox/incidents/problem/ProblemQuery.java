@@ -1,6 +1,7 @@
 package io.signalbox.incidents.problem;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.ImmutableMap;
 import io.signalbox.incidents.activity.CallSeries;
 import io.signalbox.incidents.activity.SuspectFinder;
 import io.signalbox.protocol.Json;
@@ -9,7 +10,9 @@ import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.view.ListRequest;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.SqlConditions;
 import io.signalbox.runtime.storage.VisibilitySql;
 import io.signalbox.runtime.view.OwnerColumns;
 import java.sql.Connection;
@@ -33,18 +36,19 @@ public record ProblemQuery(Connection connection, Principal caller) {
 
   private static final String PROBLEMS =
       """
-      select p.* from (select p.*, s.runs, u.* from problem p join (select id, sum(runs) as runs from share group by id) s using (id),
+      select p.*, unfinished = 0 and state <> 'resolved' and %s as is_repaired from (select p.*, s.runs, u.* from problem p join (select id, sum(runs) as runs from share group by id) s using (id),
         lateral (select %s as unfinished, case when cardinality(other_subjects) = 0 then array[subject] else array(
           select coalesce(nullif(other, ''), subject) from unnest(cast('' as text) || other_subjects) other
           where exists (select from occurrence o where (o.problem, o.other_subject) = (p.id, other) offset 0)) end as subjects offset 0) u) p
       where cardinality(subjects) > 0
       """
-          .formatted(UnfinishedRunTable.count("occurrence"));
+          .formatted(
+              UnfinishedRunTable.wasRetried("occurrence"), UnfinishedRunTable.count("occurrence"));
 
   /** The subject that a filter names comes first, so that it is the row's {@code subject}. */
   private static final String LIST =
       """
-      select p.id, p.tenant, p.team, p.subject, p.target, p.kind, p.code, p.rule, p.state, evidence, runs, p.unfinished, last_at, opened_at, openings,
+      select p.id, p.tenant, p.team, p.subject, p.target, p.kind, p.code, p.rule, p.state, evidence, runs, p.unfinished, is_repaired, last_at, opened_at, openings, count(*) over () as total,
         array(select s from unnest(subjects) with ordinality u (s, place) order by s = any (named) desc, place) as subjects
       from (%s) p, jsonb_to_record(cast(? as jsonb)) as f (state text, team text, agent text, workflow text, tool text, provider text, unfinished boolean),
         array_remove(array['agent:' || agent, 'workflow:' || workflow, replace(workflow, 'crews/', 'crew:')], null) as named
@@ -52,9 +56,14 @@ public record ProblemQuery(Connection connection, Principal caller) {
         and (cardinality(named) = 0 or subjects && named) and (agent is null or workflow is null)
         and (provider is null or exists (select from total t
           where (t.team, t.subject, t.target, t.provider) = (p.team, p.subject, p.target, f.provider)))
-      order by p.state <> 'open', coalesce(opened_at, last_at) desc, id offset ? limit ?
       """
           .formatted(PROBLEMS);
+
+  private static final String OPEN_FIRST = "p.state <> 'open', coalesce(opened_at, last_at) desc";
+
+  /** The columns by which the list can be sorted. */
+  static final ImmutableMap<String, String> SORT_COLUMNS =
+      ImmutableMap.of("lastAt", "last_at", "runs", "runs", "unfinishedRuns", "p.unfinished");
 
   /** The figures cover the newest occurrences, so that a large problem costs no more. */
   private static final String FIGURES =
@@ -99,6 +108,9 @@ public record ProblemQuery(Connection connection, Principal caller) {
   record Activity(
       String name, long calls, long failures, Optional<Long> latencyMs, List<Point> hours) {}
 
+  /** A problem, and the number of all that match the same filters. */
+  record Listed(Problem problem, int total) {}
+
   record Affected(Instant at, long runs) {}
 
   record Chart(
@@ -131,8 +143,19 @@ public record ProblemQuery(Connection connection, Principal caller) {
   }
 
   /** Lists problems, and reads only the occurrences of runs that may be unfinished. */
-  List<Problem> list(Map<String, String> filters, long offset, int limit) throws SQLException {
-    return query(LIST, Problem::read, Json.tree(filters).toString(), offset, limit);
+  List<Listed> list(
+      Map<String, String> filters, Optional<ListRequest.Order> order, long offset, int limit)
+      throws SQLException {
+    String by =
+        order
+            .map(it -> SORT_COLUMNS.get(it.field()) + (it.isDescending() ? " desc" : ""))
+            .orElse(OPEN_FIRST);
+    return query(
+        LIST + " order by " + by + ", id offset ? limit ?",
+        row -> new Listed(Problem.read(row), row.getInt("total")),
+        Json.tree(filters).toString(),
+        offset,
+        limit);
   }
 
   /** Counts by the hour if the problem began within a day, and otherwise by the day. */
@@ -266,10 +289,7 @@ public record ProblemQuery(Connection connection, Principal caller) {
     VisibilitySql.Condition readable = OwnerColumns.SQL.readable(visibility);
     VisibilitySql.Condition searchable = OwnerColumns.SQL.searchable(visibility);
     List<String> namespaces =
-        caller.rights().simplified().stream()
-            .filter(it -> it.covers("run:read"))
-            .map(it -> it.namespace().replace("_", "\\_").replace('*', '%'))
-            .toList();
+        SqlConditions.toLikePatterns(caller.rights().namespacesOf("run:read"));
     List<Object> all = new ArrayList<>(List.of(caller.tenant(), namespaces));
     Stream.of(counted, counted, listed, readable, searchable)
         .forEach(it -> all.addAll(it.parameters()));

@@ -8,6 +8,7 @@ import io.signalbox.extension.ExtensionContext;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
@@ -31,6 +32,8 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.support.settings.SettingsBinder;
+import io.signalbox.protocol.view.ListRequest;
+import io.signalbox.protocol.view.ListTotal;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
@@ -118,15 +121,22 @@ public final class ProblemRoutes {
     for (String name : List.of("team", "agent", "workflow", "tool", "provider")) {
       call.query(name).ifPresent(it -> filters.put(name, it));
     }
-    int limit = QueryParameters.limit(call);
+    ListRequest request =
+        QueryParameters.listRequest(
+            call, ProblemQuery.SORT_COLUMNS.keySet().toArray(String[]::new));
+    int limit = request.limit();
     long offset = QueryParameters.number(call, "cursor", 0, 0, Integer.MAX_VALUE);
-    List<Problem> found = execute(call, it -> it.list(filters, offset, limit + 1));
+    var rows = execute(call, it -> it.list(filters, request.order(), offset, limit));
+    List<Problem> found = rows.stream().map(ProblemQuery.Listed::problem).toList();
+    int total = rows.isEmpty() ? 0 : rows.getFirst().total() - (int) offset;
     Map<String, ObjectNode> overviews =
-        QueryParameters.flag(call, "overview")
-            ? loadOverviews(call, found.stream().limit(limit).toList())
-            : Map.of();
-    return QueryParameters.page(
-        found, limit, _ -> Long.toString(offset + limit), it -> join(it, overviews.get(it.id())));
+        QueryParameters.flag(call, "overview") ? loadOverviews(call, found) : Map.of();
+    var page =
+        QueryParameters.pageResponse(
+            found.stream().map(it -> join(it, overviews.get(it.id()))).toList(),
+            Optional.of(Long.toString(offset + limit)).filter(_ -> total > limit));
+    return ListResponses.withTotal(
+        page, Optional.of(new ListTotal(total, true)).filter(_ -> request.counts()));
   }
 
   private Map<String, ObjectNode> loadOverviews(ApiCall call, List<Problem> problems) {

@@ -53,7 +53,7 @@ public record StalledRunFinder(ExtensionContext node, Catalog catalog, RunEntity
 
   private static final String OLD_APPROVALS = OPEN_APPROVALS + "< now() - interval '1 minute'";
   private static final String OVERDUE =
-      "s.kind = 'after' and s.next_at is null and s.paused_at is null and s.last_at < now() - greatest(s.pause, interval '30 seconds')";
+      "s.kind = 'after' and s.next_at is null and s.paused_at is null and s.user_paused_at is null and s.last_at < now() - greatest(s.pause, interval '30 seconds')";
 
   /** A timer ends by itself, and a run that is part of an announced problem needs no second one. */
   private static final String BLOCKERS =

@@ -92,6 +92,22 @@ public final class UnfinishedRunTable {
         .formatted(occurrences, STOPPED_RUN, FAILS_RUNS, IS_PENDING);
   }
 
+  /**
+   * Returns a condition for whether the newest run of the problem {@code p} that is not dismissed
+   * was continued after its failure, and has not stopped again.
+   */
+  static String wasRetried(String occurrences) {
+    return """
+        exists (select from (select tenant, run, top_run, at from %s where problem = p.id and dismissed_at < at order by at desc limit 1) o
+          join lateral (select from run_view v where (v.tenant, v.id) = (o.tenant, coalesce(o.top_run, o.run))
+            and v.status not in ('faulted', 'cancelled') offset 0) top on true
+          join lateral (select from audit_entry e
+            where e.persistence_id in ('run|' || o.tenant || '|' || o.run, 'run|' || o.tenant || '|' || o.top_run)
+              and e.action in ('run.retried', 'call.resolved') and e.at >= o.at limit 1) retry on true)
+        """
+        .formatted(occurrences);
+  }
+
   /** Stores the topmost run that awaits each of these children. */
   static void setTops(Connection connection, Map<RunId, String> tops) throws SQLException {
     String sql =

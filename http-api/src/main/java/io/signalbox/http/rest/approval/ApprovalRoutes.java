@@ -39,6 +39,7 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunCommand.Handling;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.view.ApprovalInbox;
+import io.signalbox.protocol.view.ListRequest;
 import io.signalbox.protocol.view.Views;
 import java.time.InstantSource;
 import java.util.List;
@@ -94,20 +95,20 @@ public record ApprovalRoutes(
     }
     Optional<String> cursor = QueryParameters.cursor(call);
     String words = call.query("q").orElse("");
-    boolean counts = QueryParameters.flag(call, "count");
+    ListRequest request = QueryParameters.listRequest(call, isHistory ? "votedAt" : "requestedAt");
     if (words.length() > MAX_SEARCH_LENGTH) {
       throw ProblemException.invalid(
           "The query parameter q can have at most " + MAX_SEARCH_LENGTH + " characters.");
     }
     if (isMine || isHistory) {
       var folder = isMine ? ApprovalInbox.Folder.WAITING : ApprovalInbox.Folder.DECIDED;
-      var query = new ApprovalInbox.Query(folder, words, counts, limit, cursor);
+      var query = new ApprovalInbox.Query(folder, words, request);
       return toResponse(
           call, join(modules.views().listInbox(call.caller(), clock.instant(), query)));
     }
-    if (counts || !words.isEmpty()) {
+    if (request.counts() || request.order().isPresent() || !words.isEmpty()) {
       throw ProblemException.invalid(
-          "The query parameters q and count need mine=true or decidedByMe=true.");
+          "The query parameters q, count and orderBy need mine=true or decidedByMe=true.");
     }
     Views.Page<ApprovalView> page =
         join(
@@ -138,9 +139,7 @@ public record ApprovalRoutes(
             },
             inbox.page().nextCursor(),
             inbox.page().unreadable());
-    ObjectNode page = (ObjectNode) response.body().orElseThrow();
-    inbox.total().ifPresent(it -> page.put("total", it.count()).put("totalIsExact", it.isExact()));
-    return response;
+    return ListResponses.withTotal(response, inbox.page().total());
   }
 
   private Function<ApprovalView, ObjectNode> listItems(ApiCall call, List<ApprovalView> items) {

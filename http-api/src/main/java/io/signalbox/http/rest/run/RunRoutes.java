@@ -120,7 +120,7 @@ public record RunRoutes(
       throw ProblemException.invalid(
           "Runs cannot be filtered by their owner. Filter by a label, or use GET /v1/model-calls.");
     }
-    int limit = QueryParameters.limit(call);
+    var request = QueryParameters.listRequest(call, "startedAt", "duration", "costMicros");
     Optional<String> status = QueryParameters.choice(call, "status", STATUSES);
     boolean hidden = QueryParameters.flag(call, "hidden");
     Optional<String> trials = QueryParameters.choice(call, "trials", List.of("true", "false"));
@@ -148,10 +148,19 @@ public record RunRoutes(
             hidden || call.query("problem").isPresent(),
             !trials.equals(Optional.of("false")),
             call.query("problem"));
-    var page = join(modules.views().listRuns(filter, limit, QueryParameters.cursor(call)));
+    var page =
+        join(
+            modules.views().listRuns(filter, NamespaceScopeGuard.visibleNamespaces(call), request));
     var items = NamespaceScopeGuard.filter(call, page.items(), Views.RunRow::namespace);
-    return ListResponses.page(
-        call, items, Views.RunRow::id, RunRoutes::toListItem, page.nextCursor(), page.unreadable());
+    var response =
+        ListResponses.page(
+            call,
+            items,
+            Views.RunRow::id,
+            RunRoutes::toListItem,
+            page.nextCursor(),
+            page.unreadable());
+    return ListResponses.withTotal(response, page.total());
   }
 
   /** A list item has those fields of a run that the list view stores. */

@@ -27,7 +27,7 @@ record CallFilterParameters(ApiCall call) {
   private static final Instant LATEST = Instant.parse("9999-12-31T00:00:00Z");
 
   CallLog.CallFilter forCalls() {
-    return filter(values("run", "status", "id", "failed"));
+    return filter(values("run", "status", "id", "failed", "count", "orderBy"));
   }
 
   CallLog.CallFilter forThreads() {

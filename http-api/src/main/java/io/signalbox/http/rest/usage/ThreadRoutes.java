@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
@@ -50,9 +51,13 @@ public record ThreadRoutes(CallLog log, ThreadActivity activity) {
 
   private ApiResponse listCalls(ApiCall call) {
     CallLog.CallFilter filter = new CallFilterParameters(call).forCalls();
-    CallLog.Page page = log.listCalls(visibility(call), filter, page(call));
+    var request =
+        QueryParameters.listRequest(
+            call, "startedAt", "costMicros", "latencyMs", "inputTokens", "outputTokens");
+    CallLog.Page page = log.listCalls(visibility(call), filter, request);
     new PromptPreviews(log, call).addToCalls(page.items());
-    return QueryParameters.pageResponse(page.items(), page.nextCursor());
+    return ListResponses.withTotal(
+        QueryParameters.pageResponse(page.items(), page.nextCursor()), page.total());
   }
 
   private ApiResponse listThreads(ApiCall call) {

@@ -16,6 +16,7 @@ import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.core.Urgency;
+import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.http.runs.WorkflowCredentials;
@@ -23,12 +24,17 @@ import io.signalbox.http.runs.WorkflowRemover;
 import io.signalbox.http.runs.WorkflowWarnings;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.view.Views;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -67,7 +73,13 @@ public record WorkflowRoutes(ModuleClients modules) {
             .requires("workflow:write", OwnerRule.DEFINITION),
         HttpEndpoint.get("/v1/schedules", this::listSchedules)
             .requires("schedule:read", OwnerRule.HANDLER)
-            .inAnyNamespace());
+            .inAnyNamespace(),
+        HttpEndpoint.post(
+                "/v1/schedules/{namespace}/{name}/pause", Urgency.URGENT, this::pauseSchedule)
+            .requires("workflow:write", OwnerRule.HANDLER),
+        HttpEndpoint.post(
+                "/v1/schedules/{namespace}/{name}/resume", Urgency.ORDINARY, this::resumeSchedule)
+            .requires("workflow:write", OwnerRule.HANDLER));
   }
 
   private ApiResponse deploy(ApiCall call) {
@@ -215,6 +227,49 @@ public record WorkflowRoutes(ModuleClients modules) {
     Optional<String> cursor = QueryParameters.cursor(call);
     var page = join(modules.views().listSchedules(call.tenant(), own, limit, cursor));
     var items = NamespaceScopeGuard.filter(call, page.items(), it -> it.workflow().namespace());
-    return QueryParameters.pageOf(items, page.nextCursor());
+    Map<WorkflowRef, List<Views.ScheduledRun>> runs =
+        QueryParameters.flag(call, "recentRuns") ? findRecentRuns(call, items) : Map.of();
+    List<ObjectNode> described = new ArrayList<>();
+    for (Views.ScheduleRow schedule : items) {
+      ObjectNode item = (ObjectNode) Json.tree(schedule);
+      Optional.ofNullable(runs.get(schedule.workflow()))
+          .ifPresent(it -> item.set("recentRuns", Json.tree(it)));
+      described.add(item);
+    }
+    return QueryParameters.pageResponse(described, page.nextCursor());
+  }
+
+  private Map<WorkflowRef, List<Views.ScheduledRun>> findRecentRuns(
+      ApiCall call, List<Views.ScheduleRow> schedules) {
+    List<WorkflowRef> readable =
+        schedules.stream()
+            .map(Views.ScheduleRow::workflow)
+            .filter(it -> call.caller().rights().allowsIn(it.namespace(), "run:read"))
+            .toList();
+    return join(modules.views().listScheduledRuns(call.tenant(), call.visibility(), readable));
+  }
+
+  private ApiResponse pauseSchedule(ApiCall call) {
+    String id = requireOwnSchedule(call);
+    var pause = join(modules.catalog().urgent().workflows().pauseSchedule(call.caller(), id));
+    ObjectNode body = Json.object().put("id", id);
+    body.set("pause", Json.tree(pause));
+    return ApiResponse.ok(body);
+  }
+
+  private ApiResponse resumeSchedule(ApiCall call) {
+    String id = requireOwnSchedule(call);
+    ObjectNode body = Json.object().put("id", id);
+    join(modules.catalog().workflows().resumeSchedule(call.tenant(), id))
+        .ifPresent(it -> body.put("skippedSince", it.toString()));
+    return ApiResponse.ok(body);
+  }
+
+  /** Returns the ID of the schedule in the path, if the caller may change its workflow. */
+  private String requireOwnSchedule(ApiCall call) {
+    JsonFieldReader.of(call.jsonOrEmpty()).validate();
+    ResourceId workflow = ResourceId.workflow(call.path("namespace"), call.path("name"));
+    new DefinitionGuard(modules).require(call, workflow, AccessLevel.FULL);
+    return call.path("namespace") + "/" + call.path("name");
   }
 }

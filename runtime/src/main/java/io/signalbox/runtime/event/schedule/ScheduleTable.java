@@ -1,14 +1,17 @@
 package io.signalbox.runtime.event.schedule;
 
 import io.signalbox.engine.definition.TimeSchedule;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.CausingPerson;
 import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.view.Views.SchedulePause;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +35,9 @@ public final class ScheduleTable {
       """
           .formatted(VERSION.formatted("schedule"));
 
+  /** Whether neither an offboarding nor a user has paused a row of {@code schedule}. */
+  public static final String IS_ACTIVE = "paused_at is null and user_paused_at is null";
+
   /** The endless claim keeps every node from starting the schedule. */
   private static final String PAUSE =
       "update schedule set paused_at = coalesce(paused_at, now()), claimed_until = 'infinity' where tenant = ? and ";
@@ -49,10 +55,10 @@ public final class ScheduleTable {
   /** Finds work for {@link #claimDue}. */
   static final String ANY_DUE =
       """
-      select 1 from schedule where next_at <= now() and paused_at is null
+      select 1 from schedule where next_at <= now() and %s
       union all select 1 from schedule s %s limit 1
       """
-          .formatted(ENDED);
+          .formatted(IS_ACTIVE, ENDED);
 
   private static final String RESCHEDULE_ENDED =
       """
@@ -68,7 +74,7 @@ public final class ScheduleTable {
       """
       with waiting as (
         select tenant, namespace, name, next_at, claimed_until is not null as is_repeated from schedule
-         where next_at <= now() and paused_at is null
+         where next_at <= now() and %s
           and (claimed_until is null or claimed_until < now())
          for update skip locked),
       due as (
@@ -80,13 +86,13 @@ public final class ScheduleTable {
       returning s.tenant, s.namespace, s.name, s.version, s.digest, s.kind, s.expression, s.next_at,
         d.is_repeated, s.adopted_by, (select author -> 'caller' %s) as author
       """
-          .formatted(VERSION.formatted("s"));
+          .formatted(IS_ACTIVE, VERSION.formatted("s"));
 
   private ScheduleTable() {}
 
   /**
    * Replaces a workflow's schedule with that of its latest version, which is the only one that
-   * fires.
+   * fires. A user's pause passes to the new schedule.
    *
    * @param workflow the latest version, whose definition has the given {@code digest}
    * @param timetable absent if that version has no schedule or no version remains
@@ -100,11 +106,23 @@ public final class ScheduleTable {
       throws SQLException {
     String delete =
         "delete from schedule where tenant = ? and namespace = ? and name = ?"
-            + " and (? or digest <> ?)";
+            + " and (? or digest <> ?) returning user_paused_at, user_paused_by";
     String namespace = workflow.namespace();
-    Sql.update(connection, delete, tenant, namespace, workflow.name(), timetable.isEmpty(), digest);
+    Optional<SchedulePause> pause =
+        Sql.query(
+                connection,
+                delete,
+                ScheduleTable::readPause,
+                tenant,
+                namespace,
+                workflow.name(),
+                timetable.isEmpty(),
+                digest)
+            .stream()
+            .flatMap(Optional::stream)
+            .findFirst();
     if (timetable.isPresent()) {
-      insert(connection, tenant, workflow, digest, timetable.get());
+      insert(connection, tenant, workflow, digest, timetable.get(), pause);
     }
   }
 
@@ -113,14 +131,15 @@ public final class ScheduleTable {
       String tenant,
       WorkflowRef workflow,
       String digest,
-      TimeSchedule timetable)
+      TimeSchedule timetable,
+      Optional<SchedulePause> pause)
       throws SQLException {
     Instant now = now(connection);
     int added =
         Sql.update(
             connection,
             "insert into schedule (tenant, namespace, name, version, digest, kind, expression,"
-                + " pause, next_at) values (?, ?, ?, ?, ?, ?, ?, ? * interval '1 millisecond', ?)"
+                + " pause, next_at, user_paused_at, user_paused_by) values (?, ?, ?, ?, ?, ?, ?, ? * interval '1 millisecond', ?, ?, ?)"
                 + " on conflict do nothing",
             tenant,
             workflow.namespace(),
@@ -130,7 +149,9 @@ public final class ScheduleTable {
             timetable.kind(),
             timetable.expression(),
             timetable instanceof TimeSchedule.After after ? after.pause().toMillis() : 0,
-            timetable.first(now));
+            timetable.first(now),
+            pause.map(SchedulePause::at),
+            pause.map(SchedulePause::by));
     if (added > 0) {
       // Deleting a version must not revive the schedule of an earlier author who has left.
       String sql =
@@ -153,6 +174,72 @@ public final class ScheduleTable {
     String sql =
         "update schedule set adopted_by = ?, paused_at = null, claimed_until = nullif(claimed_until, 'infinity') where tenant = ? and id = ?";
     return Sql.update(connection, sql, by, tenant, id) > 0;
+  }
+
+  /** Pauses a schedule for a user, and returns the pause that is in effect. */
+  public static SchedulePause pauseByUser(
+      Connection connection, String tenant, String id, String by) throws SQLException {
+    String sql =
+        """
+        update schedule set user_paused_at = coalesce(user_paused_at, now()), user_paused_by = coalesce(user_paused_by, ?)
+        where tenant = ? and id = ? returning user_paused_at, user_paused_by
+        """;
+    return Sql.query(connection, sql, ScheduleTable::readPause, by, tenant, id).stream()
+        .flatMap(Optional::stream)
+        .findFirst()
+        .orElseThrow(() -> notFound(id));
+  }
+
+  /**
+   * Ends a user's pause. The start times that have passed are skipped, and the first of them is
+   * returned. A start that a node began before the pause is left to finish.
+   */
+  public static Optional<Instant> resume(Connection connection, String tenant, String id)
+      throws SQLException {
+    record Missed(TimeSchedule timetable, Instant due) {}
+    String select =
+        """
+        select kind, expression, next_at, user_paused_at is not null and next_at <= clock_timestamp()
+          and (isfinite(claimed_until) and (kind = 'after' or claimed_until > now())) is not true as is_missed
+        from schedule where tenant = ? and id = ? for update
+        """;
+    Sql.RowMapper<Optional<Missed>> mapper =
+        row ->
+            row.getBoolean("is_missed")
+                ? Optional.of(
+                    new Missed(
+                        TimeSchedule.parse(row.getString("kind"), row.getString("expression")),
+                        Sql.instant(row, "next_at")))
+                : Optional.empty();
+    // The run before may have ended since the scheduler last looked.
+    Sql.update(connection, RESCHEDULE_ENDED + " and tenant = ? and id = ?", tenant, id);
+    Optional<Missed> missed =
+        Sql.query(connection, select, mapper, tenant, id).stream()
+            .findFirst()
+            .orElseThrow(() -> notFound(id));
+    Instant now = now(connection);
+    Optional<Instant> next =
+        missed.flatMap(
+            it ->
+                it.timetable() instanceof TimeSchedule.After(Duration pause)
+                    ? it.timetable().first(now.plus(pause))
+                    : it.timetable().next(it.due(), now));
+    String update =
+        "update schedule set user_paused_at = null, user_paused_by = null, next_at = coalesce(?, next_at) where tenant = ? and id = ?";
+    Sql.update(connection, update, next, tenant, id);
+    return missed.map(Missed::due);
+  }
+
+  /** Reads a user's pause from a row that has its two columns. */
+  public static Optional<SchedulePause> readPause(ResultSet row) throws SQLException {
+    String by = row.getString("user_paused_by");
+    return Sql.optionalInstant(row, "user_paused_at").map(at -> new SchedulePause(at, by));
+  }
+
+  private static RefusalException notFound(String id) {
+    return RefusalException.notFound(
+        "The workflow %s has no schedule. GET /v1/schedules lists those that have one."
+            .formatted(id));
   }
 
   private static List<CausingPerson> readPeople(ResultSet row) throws SQLException {

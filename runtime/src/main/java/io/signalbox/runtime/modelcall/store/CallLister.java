@@ -6,6 +6,9 @@ import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.quota.ShareCharge;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.protocol.view.ListRequest;
+import io.signalbox.protocol.view.ListTotal;
+import io.signalbox.runtime.storage.MatchingRows;
 import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.SqlConditions;
@@ -23,13 +26,25 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Lists the calls and threads that a reader may see, newest first, within one transaction. */
-record CallLister(Connection connection, CallLog.Visibility reader, CallLog.PageRequest page) {
+/** Lists the calls and threads that a reader may see, within one transaction. */
+record CallLister(Connection connection, CallLog.Visibility reader, ListRequest page) {
   private static final Set<String> OWNER_DIMENSIONS = Set.of("team", "key", "person", "endUser");
 
   /** The planner multiplies conditions that imply each other, and would then sort whole teams. */
   private static final String READ_IN_INDEX_ORDER =
       "select set_config('enable_sort', 'off', true), set_config('jit', 'off', true)";
+
+  /** The columns of the orders besides that of time. */
+  private static final Map<String, String> SORT_COLUMNS =
+      Map.of(
+          "costMicros",
+          "cost_micros",
+          "latencyMs",
+          "latency_ms",
+          "inputTokens",
+          "input_tokens",
+          "outputTokens",
+          "output_tokens");
 
   @FunctionalInterface
   private interface Query<T> {
@@ -41,28 +56,74 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
     SqlConditions where =
         SqlConditions.visibleTo(connection, reader).and(CallOwnerColumns.SQL.listed(owners));
     addCallConditions(where, filter, Maps.filterKeys(filter.values(), it -> !it.equals("model")));
-    cursor().ifPresent(it -> where.and("(started_at, id) < (?, ?)", it.at(), it.id()));
-    Optional<String> model = filter.value("model");
+    Optional<String> column = page.order().map(it -> SORT_COLUMNS.get(it.field()));
+    return column.isPresent() ? callsBy(column.get(), where, filter) : callsByTime(where, filter);
+  }
+
+  private CallLog.Page callsBy(String column, SqlConditions where, CallLog.CallFilter filter)
+      throws SQLException {
+    MatchingRows.SortedPage sorted = matches(where, filter).sort(column, page);
+    var ofPage = new SqlConditions(reader.tenant()).and("id = any (?)", sorted.ids());
     List<ModelCallRecord> calls =
-        newest(
-            where,
-            filter,
-            it ->
-                model.isPresent()
-                    ? ModelCallRows.newestOfModel(connection, it, model.get(), page.limit() + 1)
-                    : ModelCallRows.newest(connection, it, page.limit() + 1),
-            CallLogPages::cursorOf);
+        sorted.arrange(ModelCallRows.newest(connection, ofPage, page.limit()), ModelCallRecord::id);
+    return new CallLog.Page(
+        calls.stream().map(describer(calls)).toList(),
+        sorted.nextCursor(),
+        Optional.of(sorted.total()).filter(_ -> page.counts()));
+  }
+
+  private CallLog.Page callsByTime(SqlConditions where, CallLog.CallFilter filter)
+      throws SQLException {
+    boolean isAscending = page.isAscending();
+    String isAfter = "(started_at, id) %s (?, ?)".formatted(isAscending ? ">" : "<");
+    cursor().ifPresent(it -> where.and(isAfter, it.at(), it.id()));
+    Optional<String> model = filter.value("model");
+    int limit = page.limit() + 1;
+    Query<ModelCallRecord> query =
+        it ->
+            model.isPresent()
+                ? ModelCallRows.ofModel(connection, it.copy(), model.get(), isAscending, limit)
+                : isAscending
+                    ? ModelCallRows.oldest(connection, it, limit)
+                    : ModelCallRows.newest(connection, it, limit);
+    List<ModelCallRecord> calls = readPage(where, filter, query, CallLogPages::cursorOf);
+    CallLog.Page found =
+        CallLogPages.page(calls, page.limit(), describer(calls), CallLogPages::cursorOf);
+    if (!page.counts()) {
+      return found;
+    }
+    ListTotal total =
+        matches(where, filter).count(found.items().size(), found.nextCursor().isPresent());
+    return new CallLog.Page(found.items(), found.nextCursor(), Optional.of(total));
+  }
+
+  /** Divides the matches as a page does, so that the same indexes serve. */
+  private MatchingRows matches(SqlConditions where, CallLog.CallFilter filter) {
+    MatchingRows matches = new MatchingRows(connection, "started_at");
+    Optional<String> model = filter.value("model");
+    for (UnaryOperator<SqlConditions> part : parts(filter)) {
+      SqlConditions ofPart = part.apply(where.copy());
+      matches.add("model_call", ofPart.copy().andIf("model = ?", model));
+      model.ifPresent(
+          it ->
+              matches.add(
+                  "model_call",
+                  ofPart.and("requested_model = ? and requested_model <> model", it)));
+    }
+    return matches;
+  }
+
+  private Function<ModelCallRecord, ObjectNode> describer(List<ModelCallRecord> calls)
+      throws SQLException {
     LostCallCharges lost = LostCallCharges.read(connection, reader.tenant(), calls);
-    Function<ModelCallRecord, ObjectNode> describe =
-        it -> {
-          ObjectNode item = ModelCallRows.toJson(it);
-          lost.annotate(it, item);
-          if (!owners.listsContentOf(it.origin().owner())) {
-            item.putObject("tags");
-          }
-          return item;
-        };
-    return CallLogPages.page(calls, page.limit(), describe, CallLogPages::cursorOf);
+    return it -> {
+      ObjectNode item = ModelCallRows.toJson(it);
+      lost.annotate(it, item);
+      if (!reader.owners().listsContentOf(it.origin().owner())) {
+        item.putObject("tags");
+      }
+      return item;
+    };
   }
 
   /** A thread matches the conditions on its owner itself, and the others by one of its calls. */
@@ -94,7 +155,8 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
     String sql =
         ThreadRow.SELECT + " order by created_at desc, id desc limit " + (page.limit() + 1);
     List<ThreadRow> threads =
-        newest(where, filter, it -> it.query(connection, sql, ThreadRow::read), ThreadRow::cursor);
+        readPage(
+            where, filter, it -> it.query(connection, sql, ThreadRow::read), ThreadRow::cursor);
     return CallLogPages.page(
         ThreadRow.describeAll(connection, owners, threads),
         page.limit(),
@@ -123,18 +185,22 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
     }
   }
 
-  /**
-   * Returns the rows of a page and one more. A filter for few rows has a better index of its own.
-   */
-  private <T> List<T> newest(
+  /** A filter for few rows has a better index of its own. */
+  private List<UnaryOperator<SqlConditions>> parts(CallLog.CallFilter filter) {
+    List<UnaryOperator<SqlConditions>> parts =
+        CallOwnerColumns.indexedParts(reader.owners(), filter.value("team"));
+    return parts.size() == 1 || filter.selectsFew() ? List.of(UnaryOperator.identity()) : parts;
+  }
+
+  /** Returns the rows of a page and one more, in the order of time. */
+  private <T> List<T> readPage(
       SqlConditions where,
       CallLog.CallFilter filter,
       Query<T> query,
       Function<T, PageCursor> position)
       throws SQLException {
-    List<UnaryOperator<SqlConditions>> parts =
-        CallOwnerColumns.indexedParts(reader.owners(), filter.value("team"));
-    if (parts.size() == 1 || filter.selectsFew()) {
+    List<UnaryOperator<SqlConditions>> parts = parts(filter);
+    if (parts.size() == 1) {
       return query.execute(where);
     }
     Sql.execute(connection, READ_IN_INDEX_ORDER);
@@ -144,7 +210,7 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
     }
     Comparator<PageCursor> order =
         Comparator.comparing(PageCursor::at).thenComparing(PageCursor::id);
-    rows.sort(Comparator.comparing(position, order.reversed()));
+    rows.sort(Comparator.comparing(position, page.isAscending() ? order : order.reversed()));
     return rows.subList(0, Math.min(rows.size(), page.limit() + 1));
   }
 

@@ -42,8 +42,9 @@ final class ModelCallRows {
   }
 
   /** Each of a call's two model names is queried apart, so that an index gives the order. */
-  static List<ModelCallRecord> newestOfModel(
-      Connection connection, SqlConditions where, String model, int limit) throws SQLException {
+  static List<ModelCallRecord> ofModel(
+      Connection connection, SqlConditions where, String model, boolean isAscending, int limit)
+      throws SQLException {
     String sql =
         """
       with calls as not materialized (select * from model_call where %%s)
@@ -52,7 +53,10 @@ final class ModelCallRows {
         (select * from calls where requested_model = ? and requested_model <> model %2$s)
       ) model_call %2$s
       """
-            .formatted(COLUMNS, "order by started_at desc, id desc limit " + limit);
+            .formatted(
+                COLUMNS,
+                "order by started_at %1$s, id %1$s limit %2$d"
+                    .formatted(isAscending ? "asc" : "desc", limit));
     return where.followedBy(model, model).query(connection, sql, ModelCallRows::read);
   }
 

@@ -11,6 +11,7 @@ import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.protocol.thread.StoredRequest;
 import io.signalbox.protocol.thread.UsageQuery;
+import io.signalbox.protocol.view.ListRequest;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.modelcall.store.SplitRequest.RequestBlock;
 import io.signalbox.runtime.modelcall.store.SplitRequest.RequestPart;
@@ -48,14 +49,17 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
   }
 
   @Override
-  public Page listCalls(Visibility visibility, CallFilter filter, PageRequest page) {
+  public Page listCalls(Visibility visibility, CallFilter filter, ListRequest page) {
     return readCurrent(connection -> new CallLister(connection, visibility, page).calls(filter));
   }
 
   @Override
   public Page listThreads(Visibility visibility, CallFilter filter, PageRequest page) {
     return visibility.includesThreads()
-        ? readCurrent(connection -> new CallLister(connection, visibility, page).threads(filter))
+        ? readCurrent(
+            connection ->
+                new CallLister(connection, visibility, ListRequest.of(page.limit(), page.cursor()))
+                    .threads(filter))
         : EMPTY;
   }
 
