@@ -8,12 +8,14 @@ const schedule = (name: string, more: Partial<Schedule>, ...statuses: Schemas['R
   kind: 'after',
   expression: 'PT1H',
   lastRun: 'r0',
-  recentRuns: statuses.map((status, index) => ({ id: `r${index}`, status, startedAt: AT })),
+  recentRuns: statuses.map((status, index) => ({ id: `r${index}`, status, startedAt: AT, waitingFor: status === 'waiting' ? ['event /do/0/a'] : [] })),
   ...more,
 })
 
 it('is blocked only if its next start needs the end of a waiting run', () => {
   expect(stateOfSchedule(schedule('a', {}, 'waiting'))).toBe('blocked')
+  const sleeping = { id: 'r0', status: 'waiting' as const, startedAt: AT, waitingFor: ['timer /do/0/a'] }
+  expect(stateOfSchedule(schedule('a', { recentRuns: [sleeping] }))).toBe('active')
   expect(stateOfSchedule(schedule('a', {}, 'running'))).toBe('active')
   expect(stateOfSchedule(schedule('a', { nextAt: AT }, 'waiting'))).toBe('active')
   expect(stateOfSchedule(schedule('a', { pause: { at: AT, by: 'user:ada' } }, 'waiting'))).toBe('paused')

@@ -6,7 +6,7 @@ export type Schedule = Schemas['Schedule']
 
 export const SCHEDULE_STATES = { active: 'Active', failing: 'Failing', blocked: 'Blocked', paused: 'Paused' }
 
-/** A schedule is blocked if its next start needs the end of a run that is waiting or paused. */
+/** A schedule is blocked if its next start needs the end of a run that is paused, or waits for more than a timer. */
 export function stateOfSchedule({
   pause,
   pausedAt,
@@ -15,8 +15,9 @@ export function stateOfSchedule({
   recentRuns = [],
 }: Schedule): keyof typeof SCHEDULE_STATES {
   if (pause || pausedAt) return 'paused'
-  const last = recentRuns.find(({ id }) => id === lastRun)?.status
-  if (!nextAt && (last === 'waiting' || last === 'suspended')) return 'blocked'
+  const last = recentRuns.find(({ id }) => id === lastRun)
+  const isStuck = last?.status === 'suspended' || last?.waitingFor.some((wait) => !wait.startsWith('timer '))
+  if (!nextAt && isStuck) return 'blocked'
   const ended = recentRuns.find(({ status }) => status === 'faulted' || status === 'completed')
   return ended?.status === 'faulted' ? 'failing' : 'active'
 }

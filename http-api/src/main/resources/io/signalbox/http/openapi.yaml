@@ -6184,7 +6184,7 @@ components:
           type: array
           maxItems: 5
           description: The last runs that the schedule has started, newest first. They are its last run and those among the workflow's newest 100.
-          items: {type: object, required: [id, status, startedAt], properties: {id: {type: string}, status: {$ref: "#/components/schemas/RunStatus"}, startedAt: {type: string, format: date-time}}}
+          items: {type: object, required: [id, status, startedAt, waitingFor], properties: {id: {type: string}, status: {$ref: "#/components/schemas/RunStatus"}, startedAt: {type: string, format: date-time}, waitingFor: {type: array, items: {type: string}}}}
 
     SchedulePause:
       type: object

@@ -335,7 +335,11 @@ public interface Views {
   record SchedulePause(Instant at, String by) {}
 
   /** A run that a schedule has started. */
-  record ScheduledRun(String id, String status, Instant startedAt) {}
+  record ScheduledRun(String id, String status, Instant startedAt, List<String> waitingFor) {
+    public ScheduledRun {
+      waitingFor = List.copyOf(waitingFor);
+    }
+  }
 
   /**
    * One event of a run's history.

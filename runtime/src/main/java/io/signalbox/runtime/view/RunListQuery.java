@@ -161,13 +161,13 @@ public final class RunListQuery {
     VisibilitySql.Condition listed = OwnerColumns.SQL.listed(visibility);
     String sql =
         """
-        select s.namespace, s.name, r.id, r.status, r.started_at
+        select s.namespace, s.name, r.id, r.status, r.started_at, r.waiting_for
         from unnest(cast(? as text[]), cast(? as text[])) w (namespace, name)
         join schedule s on (s.tenant, s.namespace, s.name) = (?, w.namespace, w.name),
         lateral (select * from (
-            (select id, status, started_at, owner, owner_team, end_user from run_view v
+            (select id, status, started_at, waiting_for, owner, owner_team, end_user from run_view v
               where (v.tenant, v.namespace, v.workflow) = (s.tenant, s.namespace, s.name) order by started_at desc limit 100)
-            union select id, status, started_at, owner, owner_team, end_user from run_view v where (v.tenant, v.id) = (s.tenant, s.last_run)) recent
+            union select id, status, started_at, waiting_for, owner, owner_team, end_user from run_view v where (v.tenant, v.id) = (s.tenant, s.last_run)) recent
           where id ~ '^at-[0-9a-f-]{36}$' and %s order by started_at desc limit 5) r
         order by r.started_at desc
         """
@@ -185,7 +185,7 @@ public final class RunListQuery {
                     new ScheduledRun(
                         row.getString("id"),
                         row.getString("status"),
-                        Sql.instant(row, "started_at"))),
+                        Sql.instant(row, "started_at"), ViewRows.fromJson(row.getString("waiting_for"), TEXTS))),
         OwnerColumns.parameters(
             listed,
             Sql.column(schedules, WorkflowRef::namespace),

@@ -23,7 +23,7 @@ public final class ProblemTable {
   private static final int MAX_OPEN_PER_TEAM = 100;
 
   private static final String RETURNING =
-      "returning *, subject || other_subjects as subjects, (select sum(runs) from problem_share where problem = p.id) as runs, %s as unfinished"
+      "returning *, subject || other_subjects as subjects, (select sum(runs) from problem_share where problem = p.id) as runs, false as is_repaired, %s as unfinished"
           .formatted(UnfinishedRunTable.count("problem_occurrence"));
 
   /**
