@@ -2,7 +2,7 @@ package io.signalbox.http.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.view.ListRequest;
+import io.signalbox.protocol.paging.ListRequest;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.view;
 
+import io.signalbox.protocol.paging.ListRequest;
 import io.signalbox.protocol.run.ApprovalView;
 import java.time.Instant;
 import java.util.Optional;

@@ -7,6 +7,8 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.paging.ListRequest;
+import io.signalbox.protocol.paging.ListTotal;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.concurrent.ClientPolicy;

@@ -2,8 +2,8 @@ package io.signalbox.runtime.storage;
 
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
-import io.signalbox.protocol.view.ListRequest;
-import io.signalbox.protocol.view.ListTotal;
+import io.signalbox.protocol.paging.ListRequest;
+import io.signalbox.protocol.paging.ListTotal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;

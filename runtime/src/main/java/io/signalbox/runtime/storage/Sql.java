@@ -205,6 +205,13 @@ public final class Sql {
     execute(connection, "set local enable_seqscan = off; set local jit = off");
   }
 
+  /** Converts patterns of namespaces to those of {@code like}. */
+  public static List<String> toLikePatterns(List<String> namespaces) {
+    return namespaces.stream()
+        .map(it -> it.replaceAll("[\\\\%_]", "\\\\$0").replace('*', '%'))
+        .toList();
+  }
+
   /** Returns one column of the rows as a {@code text[]} parameter, which may hold nulls. */
   public static <T> List<@Nullable String> column(
       Collection<T> rows, Function<T, @Nullable Object> column) {

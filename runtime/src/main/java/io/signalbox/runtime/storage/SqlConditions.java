@@ -34,13 +34,6 @@ public final class SqlConditions {
     return where.and("namespace = any (?)", visible);
   }
 
-  /** Converts patterns of namespaces to those of {@code like}. */
-  public static List<String> toLikePatterns(List<String> namespaces) {
-    return namespaces.stream()
-        .map(it -> it.replaceAll("[\\\\%_]", "\\\\$0").replace('*', '%'))
-        .toList();
-  }
-
   public SqlConditions and(String condition, Object... values) {
     conditions.add(condition);
     parameters.addAll(Arrays.asList(values));

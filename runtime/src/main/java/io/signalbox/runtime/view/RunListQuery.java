@@ -7,8 +7,8 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.account.ConsentWait;
+import io.signalbox.protocol.paging.ListRequest;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.protocol.view.ListRequest;
 import io.signalbox.protocol.view.RunSubject;
 import io.signalbox.protocol.view.Views.Page;
 import io.signalbox.protocol.view.Views.RunFilter;
@@ -16,7 +16,6 @@ import io.signalbox.protocol.view.Views.RunRow;
 import io.signalbox.protocol.view.Views.ScheduledRun;
 import io.signalbox.runtime.storage.CausedByColumn;
 import io.signalbox.runtime.storage.Sql;
-import io.signalbox.runtime.storage.SqlConditions;
 import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -84,8 +83,7 @@ public final class RunListQuery {
     PageQuery page = new PageQuery("run_view", "started_at", query.tenant());
     page.where(OwnerColumns.SQL.listed(query.visibility()));
     if (!namespaces.contains("*")) {
-      page.where(
-          "namespace like any (cast(? as text[]))", SqlConditions.toLikePatterns(namespaces));
+      page.where("namespace like any (cast(? as text[]))", Sql.toLikePatterns(namespaces));
     }
     VisibilitySql.Condition searchable = OwnerColumns.SQL.searchable(query.visibility());
     if (query.label().filter(it -> !it.startsWith(PARENT_LABEL)).isPresent()) {
@@ -185,7 +183,8 @@ public final class RunListQuery {
                     new ScheduledRun(
                         row.getString("id"),
                         row.getString("status"),
-                        Sql.instant(row, "started_at"), ViewRows.fromJson(row.getString("waiting_for"), TEXTS))),
+                        Sql.instant(row, "started_at"),
+                        ViewRows.fromJson(row.getString("waiting_for"), TEXTS))),
         OwnerColumns.parameters(
             listed,
             Sql.column(schedules, WorkflowRef::namespace),

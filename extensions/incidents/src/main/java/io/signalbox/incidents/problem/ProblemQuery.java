@@ -10,9 +10,8 @@ import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
-import io.signalbox.protocol.view.ListRequest;
+import io.signalbox.protocol.paging.ListRequest;
 import io.signalbox.runtime.storage.Sql;
-import io.signalbox.runtime.storage.SqlConditions;
 import io.signalbox.runtime.storage.VisibilitySql;
 import io.signalbox.runtime.view.OwnerColumns;
 import java.sql.Connection;
@@ -288,8 +287,7 @@ public record ProblemQuery(Connection connection, Principal caller) {
     VisibilitySql.Condition listed = OwnerColumns.SQL.listed(visibility);
     VisibilitySql.Condition readable = OwnerColumns.SQL.readable(visibility);
     VisibilitySql.Condition searchable = OwnerColumns.SQL.searchable(visibility);
-    List<String> namespaces =
-        SqlConditions.toLikePatterns(caller.rights().namespacesOf("run:read"));
+    List<String> namespaces = Sql.toLikePatterns(caller.rights().namespacesOf("run:read"));
     List<Object> all = new ArrayList<>(List.of(caller.tenant(), namespaces));
     Stream.of(counted, counted, listed, readable, searchable)
         .forEach(it -> all.addAll(it.parameters()));

@@ -1,4 +1,4 @@
-package io.signalbox.protocol.view;
+package io.signalbox.protocol.paging;
 
 import java.util.Optional;
 

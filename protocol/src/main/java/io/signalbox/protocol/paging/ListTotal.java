@@ -1,4 +1,4 @@
-package io.signalbox.protocol.view;
+package io.signalbox.protocol.paging;
 
 /**
  * The number of matches from a page's start to the end of its list.
