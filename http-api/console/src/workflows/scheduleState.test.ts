@@ -8,7 +8,12 @@ const schedule = (name: string, more: Partial<Schedule>, ...statuses: Schemas['R
   kind: 'after',
   expression: 'PT1H',
   lastRun: 'r0',
-  recentRuns: statuses.map((status, index) => ({ id: `r${index}`, status, startedAt: AT, waitingFor: status === 'waiting' ? ['event /do/0/a'] : [] })),
+  recentRuns: statuses.map((status, index) => ({
+    id: `r${index}`,
+    status,
+    startedAt: AT,
+    waitingFor: status === 'waiting' ? ['event /do/0/a'] : [],
+  })),
   ...more,
 })
 
