@@ -29,7 +29,7 @@ export const problemJourneys = {
     await assertAccessibleAtBothWidths(page, 'problems-home')
     await user.press(page, 'link', /^returns:/)
     await page
-      .getByRole('row')
+      .getByRole('listitem')
       .getByText(/“returns” changed from version 1 to 2. This is the suspect/)
       .waitFor()
     await page.locator('[data-sign="+"]', { hasText: 'with a leading #' }).waitFor()

@@ -17,14 +17,19 @@ class RunListJourney {
   @Test
   void theOrderAndTheCountHoldAcrossPagesAndWithinTheCallersNamespaces() throws Exception {
     for (String namespace : List.of("seen", "unseen")) {
-      String definition =
-          "document: {dsl: '1.0.3', namespace: %s, name: sorted, version: 1.0.0}\ndo: [{a: {set: {b: 1}}}]";
-      admin.post("/v1/workflows", definition.formatted(namespace)).expect(201);
+      admin
+          .post(
+              "/v1/workflows",
+              "document: {dsl: '1.0.3', namespace: %s, name: sorted, version: 1.0.0}\ndo: [{a: {set: {b: 1}}}]"
+                  .formatted(namespace))
+          .expect(201);
     }
     for (String id : List.of("a3", "b1", "c2", "d4")) {
-      String body = "{id: %s, workflow: {namespace: %s, name: sorted}}";
       admin
-          .post("/v1/runs?wait=PT30S", body.formatted(id, id.equals("d4") ? "unseen" : "seen"))
+          .post(
+              "/v1/runs?wait=PT30S",
+              "{id: %s, workflow: {namespace: %s, name: sorted}}"
+                  .formatted(id, id.equals("d4") ? "unseen" : "seen"))
           .expect(201);
     }
     Eventually.get(

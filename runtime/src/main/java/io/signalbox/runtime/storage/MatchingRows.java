@@ -41,7 +41,9 @@ public final class MatchingRows {
   public record SortedPage(List<String> ids, Optional<String> nextCursor, ListTotal total) {
     /** Puts the page's rows in its order. */
     public <T> List<T> arrange(List<T> rows, Function<T, String> id) {
-      return rows.stream().sorted(Comparator.comparing(it -> ids.indexOf(id.apply(it)))).toList();
+      return rows.stream()
+          .sorted(Comparator.comparingInt(it -> ids.indexOf(id.apply(it))))
+          .toList();
     }
   }
 
@@ -104,9 +106,11 @@ public final class MatchingRows {
 
   private String select(String value) {
     String limit = " limit " + (MAX_ROWS + 1);
-    String part = "(select id, cast(%s as bigint) as value from %s order by %s desc%s)";
     return sources.stream()
-        .map(it -> part.formatted(value, it, timeColumn, limit))
+        .map(
+            it ->
+                "(select id, cast(%s as bigint) as value from %s order by %s desc%s)"
+                    .formatted(value, it, timeColumn, limit))
         .collect(Collectors.joining(" union all ", "select * from (", ") parts" + limit));
   }
 
