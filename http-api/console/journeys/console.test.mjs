@@ -9,6 +9,7 @@ import { apologyJourneys } from './apology.mjs'
 import { approvalJourneys } from './approvals.mjs'
 import { keyboard, mouse } from './input.mjs'
 import { linkJourneys } from './links.mjs'
+import { listJourneys } from './lists.mjs'
 import { pageJourneys } from './pages.mjs'
 import { administrationJourneys } from './administration.mjs'
 import { connectionJourneys } from './connections.mjs'
@@ -63,6 +64,6 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
   // Each of these runs in one tier.
   const groups = long
     ? [[crashJourneys, keyboard], [suiteJourneys, mouse], [evaluationJourneys, keyboard], [administrationJourneys, keyboard], [formJourneys, mouse], [apologyJourneys, mouse], [connectionJourneys, mouse], [teamJourneys, mouse], [dailyJourneys, mouse]]
-    : [[toolJourneys, mouse], [savingJourneys, mouse], [crewJourneys, keyboard], [conversationJourneys, keyboard]]
+    : [[toolJourneys, mouse], [savingJourneys, mouse], [crewJourneys, keyboard], [conversationJourneys, keyboard], [listJourneys, mouse]]
   for (const [journeys, user] of groups) for (const [title, journey] of Object.entries(journeys)) go(title, journey, user)
 })

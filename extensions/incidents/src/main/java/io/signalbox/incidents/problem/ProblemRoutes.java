@@ -8,6 +8,7 @@ import io.signalbox.extension.ExtensionContext;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
@@ -27,6 +28,8 @@ import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.precondition.Precondition;
+import io.signalbox.protocol.paging.ListRequest;
+import io.signalbox.protocol.paging.ListTotal;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
@@ -122,19 +125,22 @@ public final class ProblemRoutes {
     for (String name : List.of("team", "agent", "workflow", "tool", "provider")) {
       call.query(name).ifPresent(it -> filters.put(name, it));
     }
-    int limit = QueryParameters.limit(call);
+    ListRequest request =
+        QueryParameters.listRequest(
+            call, ProblemQuery.SORT_COLUMNS.keySet().toArray(String[]::new));
+    int limit = request.limit();
     long offset = QueryParameters.number(call, "cursor", 0, 0, Integer.MAX_VALUE);
-    List<Problem> found = execute(call, it -> it.list(filters, offset, limit + 1));
+    var rows = execute(call, it -> it.list(filters, request.order(), offset, limit));
+    List<Problem> found = rows.stream().map(ProblemQuery.Listed::problem).toList();
+    int total = rows.isEmpty() ? 0 : rows.getFirst().total() - (int) offset;
     Map<String, ObjectNode> overviews =
-        QueryParameters.flag(call, "overview")
-            ? loadOverviews(call, found.stream().limit(limit).toList())
-            : Map.of();
-    return QueryParameters.page(
-            found,
-            limit,
-            _ -> Long.toString(offset + limit),
-            it -> join(it, overviews.get(it.id())))
-        .withEtags(found.stream().limit(limit).toList(), Problem::id, ProblemRoutes::etagOf);
+        QueryParameters.flag(call, "overview") ? loadOverviews(call, found) : Map.of();
+    var page =
+        QueryParameters.pageResponse(
+            found.stream().map(it -> join(it, overviews.get(it.id()))).toList(),
+            Optional.of(Long.toString(offset + limit)).filter(_ -> total > limit)).withEtags(found, Problem::id, ProblemRoutes::etagOf);
+    return ListResponses.withTotal(
+        page, Optional.of(new ListTotal(total, true)).filter(_ -> request.counts()));
   }
 
   private Map<String, ObjectNode> loadOverviews(ApiCall call, List<Problem> problems) {

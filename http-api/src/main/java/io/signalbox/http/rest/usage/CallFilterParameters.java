@@ -28,7 +28,7 @@ record CallFilterParameters(ApiCall call) {
 
   CallLog.CallFilter forCalls() {
     String cache = CallLog.CallFilter.CACHE;
-    Map<String, String> values = values("run", "status", "id", "failed", cache);
+    Map<String, String> values = values("run", "status", "id", "failed", "count", "orderBy", cache);
     QueryParameters.choice(call, cache, List.of("missed")).ifPresent(it -> values.put(cache, it));
     return filter(values);
   }
