@@ -1,5 +1,6 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
-import { gateway, randomId, read, unwrap } from '../api/gateway'
+import { randomId, read, unwrap } from '../api/gateway'
+import { asSeen, deleteResource, NEW, saveResource } from '../api/save'
 import { ActionDialog } from '../forms/ActionDialog'
 import { SelectInput } from '../forms/inputs'
 import { Button } from '../ui/Button'
@@ -13,7 +14,8 @@ export function SavedSearches({ address: { values, change } }: { address: ListAd
   const saved = useQuery(read('/v1/searches')).data?.items ?? []
   const current = saved.find(({ query }) => JSON.stringify(toValues(query)) === JSON.stringify(filters))
   const forget = useMutation({
-    mutationFn: (name: string) => unwrap(gateway.DELETE('/v1/searches/{name}', { params: { path: { name } } })),
+    mutationFn: (shown: { id: string }) =>
+      deleteResource('/v1/searches/{name}', { params: { path: { name: shown.id } } }, asSeen(shown)),
     onSettled: () => cache.invalidateQueries({ queryKey: ['/v1/searches'] }),
   })
   const cleared = Object.fromEntries(Object.keys(filters).map((name) => [name, undefined]))
@@ -32,7 +34,7 @@ export function SavedSearches({ address: { values, change } }: { address: ListAd
           onChange={(chosen) => change({ ...cleared, ...saved.find(({ id }) => id === chosen)?.query })}
         />
       )}
-      {current && <Button onPress={() => forget.mutate(current.id)}>Delete saved search</Button>}
+      {current && <Button onPress={() => forget.mutate(current)}>Delete saved search</Button>}
       {!current && Object.keys(filters).length > 0 && (
         <ActionDialog
           button="Save search …"

@@ -27,9 +27,9 @@ import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.outage.NodeClock;
-import io.signalbox.protocol.precondition.Precondition;
 import io.signalbox.protocol.paging.ListRequest;
 import io.signalbox.protocol.paging.ListTotal;
+import io.signalbox.protocol.precondition.Precondition;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
@@ -137,8 +137,9 @@ public final class ProblemRoutes {
         QueryParameters.flag(call, "overview") ? loadOverviews(call, found) : Map.of();
     var page =
         QueryParameters.pageResponse(
-            found.stream().map(it -> join(it, overviews.get(it.id()))).toList(),
-            Optional.of(Long.toString(offset + limit)).filter(_ -> total > limit)).withEtags(found, Problem::id, ProblemRoutes::etagOf);
+                found.stream().map(it -> join(it, overviews.get(it.id()))).toList(),
+                Optional.of(Long.toString(offset + limit)).filter(_ -> total > limit))
+            .withEtags(found, Problem::id, ProblemRoutes::etagOf);
     return ListResponses.withTotal(
         page, Optional.of(new ListTotal(total, true)).filter(_ -> request.counts()));
   }
