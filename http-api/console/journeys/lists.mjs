@@ -23,7 +23,7 @@ async function assertTidy(page, name) {
 export const listJourneys = {
   async 'a list of runs counts and sorts all its pages, and shows errors'({ env, user, open, name }) {
     await env.workflow(name, ["sumUp: { set: { total: '${ .balance | tonumber }' } }"])
-    await env.run(name, { balance: 'forty' }, { customer: 'First' })
+    await env.run(name, { balance: 'forty, budget team:ads' }, { customer: 'First' })
     for (const number of numbers.slice(1))
       await env.run(name, { balance: number % 9 ? '40' : 'none' }, { customer: `Customer ${number}` })
     await until(
@@ -38,7 +38,7 @@ export const listJourneys = {
     await page.reload()
     await rows(page, 'Runs')
       .first()
-      .filter({ hasText: /First.*forty/ })
+      .filter({ hasText: /First.*forty, the budget of the team ads/ })
       .waitFor()
     await assertTidy(page, 'list-runs')
     await user.press(page, 'button', 'Show more')
@@ -59,9 +59,12 @@ export const listJourneys = {
     await withProvider(env, name, 'Yes.', async (send) => {
       for (const number of numbers) await send([{ role: 'user', content: `Question ${number}` }])
     })
-    const page = await open(`/calls?provider=${name}&agent=nobody&orderBy=startedAt`)
+    const page = await open(`/calls?provider=${name}&agent=nobody&cache=missed&orderBy=startedAt`)
     await counted(page, '0 calls')
     await user.press(page, 'button', 'Agent: nobody, remove filter')
+    await page.waitForURL((url) => !url.searchParams.has('agent'))
+    await counted(page, '0 calls')
+    await user.press(page, 'button', 'Missed the cache, remove filter')
     await counted(page, '27 calls')
     await rows(page, 'Model calls').first().getByText('Question 1', { exact: true }).waitFor()
     await user.press(page, 'button', 'Latency')

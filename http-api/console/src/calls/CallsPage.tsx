@@ -66,7 +66,7 @@ export default function CallsPage() {
         search={{ name: 'id', label: 'Search calls', placeholder: 'Phrase, number or ID', submit: content.start }}
         filters={{ names: ['status'], fields: <ChoiceFilter address={address} name="status" label="Status" none="Any status" options={statuses} /> }}
         moreFilters={<><OwnerFilters filters={filters} onChange={address.change} /><ThreadFilter address={address} /><PeriodFilter address={address} /></>}
-        describe={(name, value) => (name === 'status' ? statuses[value] : undefined)}>
+        describe={(name, value) => (name === 'status' ? statuses[value] : name === 'cache' && value === 'missed' ? 'Missed the cache' : undefined)}>
         <ContentResults search={content} />
       </List>
     </Page>

@@ -1,7 +1,7 @@
-export const FILTER_NAMES = ['id', 'team', 'person', 'key', 'model', 'endUser', 'agent', 'cache', 'status', 'thread', 'run', 'from', 'to'] as const
+type FilterName = 'id' | 'team' | 'person' | 'key' | 'model' | 'endUser' | 'agent' | 'cache' | 'status' | 'thread' | 'run' | 'from' | 'to'
 
 /** The filters in the URL of the call log. `status` is an HTTP status or `failed`. */
-export type Filters = Partial<Record<(typeof FILTER_NAMES)[number], string>>
+export type Filters = Partial<Record<FilterName, string>>
 
 /** Returns the query parameters of `GET /v1/model-calls`. */
 export function toQuery({ status, cache, ...others }: Filters) {

@@ -1,4 +1,5 @@
 import { Link } from '@tanstack/react-router'
+import { inBudgetWords } from '../operate/budgets'
 import { ButtonLink } from '../ui/Button'
 import { byAmount } from '../ui/listState'
 import { Notice } from '../ui/Notice'
@@ -46,9 +47,9 @@ function Description({ problem }: { problem: Problem }) {
   return (
     <div className={css.description}>
       <Link to="/problems/$id" params={{ id }}>
-        {title}
+        {inBudgetWords(title)}
       </Link>
-      <p className={css.excerpt}>{error ? error.text : summary}</p>
+      <p className={css.excerpt}>{inBudgetWords(error ? error.text : summary)}</p>
       {error && suspect && <p>{describeChange(suspect)} before it began.</p>}
       <p className="quiet">{describeExtent(problem)}</p>
     </div>

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { byAmount, describeFilter, describeTotal, nextOrder, sortRows, toValues } from './listState'
+import { byAmount, describeFilter, describeTotal, joinPages, nextOrder, sortRows, toValues } from './listState'
 
 it('says when a count is only a lower bound', () => {
   expect(describeTotal({ count: 1, isExact: true }, 'run')).toBe('1 run')
@@ -17,6 +17,11 @@ it('keeps every filter of the address as text, and names an unknown one', () => 
     'Lost cache',
     'End user: ada',
   ])
+})
+
+it('shows a row once that has moved to the next page', () => {
+  const page = (...ids: string[]) => ({ items: ids.map((id) => ({ id })) })
+  expect(joinPages([page('a', 'b'), page('c', 'a')]).map(({ id }) => id)).toEqual(['a', 'b', 'c'])
 })
 
 it('sorts by the largest first, and reverses the order on the next click', () => {

@@ -29,6 +29,11 @@ export const toValues = (search: object): ListValues =>
 export const describeFilter = (name: string, value: string): string =>
   value === 'true' ? heading(name) : `${heading(name)}: ${value}`
 
+/** Joins pages. A row whose sorted value has changed between two requests is on both, and keeps its first place. */
+export const joinPages = <T extends { id: string }>(pages: { items: T[] }[]): T[] => [
+  ...new Map(pages.flatMap(({ items }) => items.map((row) => [row.id, row] as const))).values(),
+]
+
 /** A field by which a whole list can be sorted. */
 export interface Sorting {
   field: string

@@ -2,7 +2,7 @@ import { keepPreviousData, useInfiniteQuery } from '@tanstack/react-query'
 import { useNavigate, useSearch } from '@tanstack/react-router'
 import { useRef } from 'react'
 import { ApiError, load, type Schemas } from '../api/gateway'
-import { toValues, type ListValues, type Total } from './listState'
+import { joinPages, toValues, type ListValues, type Total } from './listState'
 
 export interface ListAddress {
   values: ListValues
@@ -75,7 +75,7 @@ export function useListRows<P extends keyof Items>(path: P, query: object, refet
     throwOnError: (error) => error instanceof ApiError && error.problem.status === 403,
   })
   const loaded = pages.data?.pages ?? []
-  const rows = loaded.flatMap(({ items }) => items)
+  const rows = joinPages(loaded)
   const [first] = loaded
   const hasMore = !!loaded.at(-1)?.nextCursor
   const total = hasMore

@@ -123,7 +123,7 @@ function Name({
 }
 
 function describeNext({ pause, pausedAt, nextAt, lastRun }: Schedule) {
-  if (pausedAt) return 'When a lead adopts it, because its person has left'
+  if (pausedAt) return 'When a lead adopts it, because the person it ran for has left'
   if (pause)
     return (
       <div>
@@ -223,7 +223,8 @@ function Actions({
       send={() => unwrap(gateway.POST('/v1/schedules/{namespace}/{name}/pause', request))}
     >
       <p>
-        It starts no run until somebody resumes it, even if a new version is published. Runs that have started continue.
+        The schedule starts no run until somebody resumes it, even if a new version changes its times. Runs that have
+        started continue, and people and events can still start the workflow.
       </p>
     </ActionDialog>
   )

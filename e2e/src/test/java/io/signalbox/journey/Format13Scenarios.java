@@ -110,11 +110,16 @@ record Format13Scenarios(Client client, StubOpenAiModel model) {
     client.put("/v1/teams/terms", "notify: [ops]").problem(409);
     client.put("/v1/agents/hasty", "{model: scripted/x, backgroundMessages: true}").problem(409);
     client.put("/v1/crews/stays", "{process: swarm, stayWithMember: true}").problem(409);
+    client.deploy("yearly", "schedule: {cron: '0 0 1 1 *'}\ndo: [{a: {set: {b: 1}}}]");
+    String pause = "/v1/schedules/journey/yearly/pause";
+    assertThat(client.post(pause, "{}").expect(409).json().path("code").asText())
+        .isEqualTo("upgrade_not_finalized");
     String approval = askTwice();
     assertThat(client.get(approval).json().has("request")).isFalse();
 
     assertThat(client.post(UPGRADE + "/finalize", "{}").expect(200).json().path("level").asInt())
         .isEqualTo(13);
+    client.post(pause, "{}").expect(200);
     // The request without a number counts as the first, so a repeated vote misses the second.
     client.post(approval + "/decisions", "{decision: approve, request: 1}").expect(200);
     client.post(approval + "/decisions", "{decision: approve, request: 1}").problem(409);

@@ -142,6 +142,23 @@ class SchedulesJourney {
         .isAfter(Instant.now().plusSeconds(3_000));
   }
 
+  @Test
+  void aPauseLosesNoEvent() throws Exception {
+    String rest = "on: {one: {with: {type: rang}}}}\ndo: [{a: {set: {b: 1}}}]";
+    deploy(client, "by-event", "1.0.0", "schedule: {" + rest);
+    deploy(client, "by-both", "1.0.0", "schedule: {cron: '0 0 1 1 *', " + rest);
+    assertThat(
+            client.post("/v1/schedules/journey/by-event/pause", "{}").expect(404).response().body())
+        .contains("Starts by events cannot be paused");
+    client.post("/v1/schedules/journey/by-both/pause", "{}").expect(200);
+
+    client
+        .post("/v1/events", "{specversion: '1.0', id: ring, source: door, type: rang}")
+        .expect(202);
+
+    Eventually.get("the event starts it", () -> runs(client, "by-both"), it -> it.size() == 1);
+  }
+
   /** Returns when the scheduler has fired a schedule that became due just now. */
   private void awaitScheduler(String name) throws Exception {
     deploy(client, name, "1.0.0", "schedule: {after: PT1H}\ndo: [{a: {set: {b: 1}}}]");

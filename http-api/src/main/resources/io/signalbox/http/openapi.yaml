@@ -3815,8 +3815,8 @@ paths:
       operationId: pauseSchedule
       summary: Pause a schedule
       description: >-
-        Keeps the schedule from starting runs until it is resumed, also if a version with another schedule is deployed. Runs that have
-        started continue. The caller must be able to change the workflow.
+        Keeps the schedule from starting runs until it is resumed, even if a new version changes its times. Runs that have
+        started continue, and the events of `schedule.on` still start runs. The caller must be able to change the workflow.
       tags: [events]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       responses:

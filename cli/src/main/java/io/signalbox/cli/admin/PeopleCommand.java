@@ -91,9 +91,12 @@ public final class PeopleCommand extends ServerCommand {
     table.print(command.out);
     if (person.has("disabledAt") && !owned.path("schedules").isEmpty()) {
       command.out.println(
-          owned.path("schedules").findValuesAsText("status").contains("paused")
+          owned
+                  .path("schedules")
+                  .valueStream()
+                  .allMatch(it -> it.path("status").asText().equals("paused"))
               ? "A lead continues a paused schedule with `signalbox workflows schedules adopt NAMESPACE/NAME`."
-              : "These schedules still start runs. To pause them, offboard the person with --schedules pause.");
+              : "The active schedules still start runs. To pause them, offboard the person with --schedules pause.");
     }
     if (owned.path("truncated").asBoolean()) {
       command.out.println("The person owns more than this list can show.");

@@ -238,7 +238,7 @@ public final class ScheduleTable {
 
   private static RefusalException notFound(String id) {
     return RefusalException.notFound(
-        "The workflow %s has no schedule. GET /v1/schedules lists those that have one."
+        "The workflow %s has no schedule with every, cron or after. GET /v1/schedules lists those that have one. Starts by events cannot be paused."
             .formatted(id));
   }
 
