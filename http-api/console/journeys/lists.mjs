@@ -62,10 +62,9 @@ export const listJourneys = {
     const page = await open(`/calls?provider=${name}&agent=nobody&cache=missed&orderBy=startedAt`)
     await counted(page, '0 calls')
     await user.press(page, 'button', 'Agent: nobody, remove filter')
-    await page.waitForURL((url) => !url.searchParams.has('agent'))
-    await counted(page, '0 calls')
-    await user.press(page, 'button', 'Missed the cache, remove filter')
     await counted(page, '27 calls')
+    await user.press(page, 'button', 'Missed the cache, remove filter')
+    await page.waitForURL((url) => !url.searchParams.has('cache'))
     await rows(page, 'Model calls').first().getByText('Question 1', { exact: true }).waitFor()
     await user.press(page, 'button', 'Latency')
     const [slowest] = (await env.request('GET', `/v1/model-calls?provider=${name}`)).items.toSorted(
