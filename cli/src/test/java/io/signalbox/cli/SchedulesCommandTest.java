@@ -39,12 +39,10 @@ final class SchedulesCommandTest {
         """
         {"id": "user:bo", "disabledAt": "2026-01-01T12:00:00Z",
          "owned": {"schedules": [{"id": "ops/a", "status": "paused"}, {"id": "ops/b", "status": "%s"}]}}
-        """.formatted(status);
+        """
+            .formatted(status);
     try (var server = new CliHarness()) {
-      return server
-          .at("/v1/people/", 200, person)
-          .run("people", "show", "bo")
-          .out();
+      return server.at("/v1/people/", 200, person).run("people", "show", "bo").out();
     }
   }
 }
