@@ -12,6 +12,8 @@ import java.util.stream.Stream;
  *
  * <p>Messages and journal rows carry a code as its {@link #id()}, so that a node can read a code
  * that a newer node has added. The page docs/reference/errors.md is generated from this type.
+ *
+ * <p>Longer than 600 lines because it is one table.
  */
 public enum ErrorCode {
   MALFORMED_REQUEST(
@@ -153,6 +155,10 @@ public enum ErrorCode {
       Category.MISSING,
       "The earlier response that the request refers to does not exist for this caller.",
       "Use the id of a response that the same caller received."),
+  THREAD_UNSUPPORTED_REQUEST(
+      Category.MISSING,
+      "The gateway does not pass this request's `thread` on to the provider.",
+      "Send all messages, without `thread`. Anthropic's tool runners do so by themselves."),
   RUN_ALREADY_EXISTS(
       Category.RUNS,
       "A run with this id already exists.",

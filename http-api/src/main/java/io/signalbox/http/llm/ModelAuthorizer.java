@@ -45,7 +45,6 @@ record ModelAuthorizer(ModelDirectory directory) {
           "This request needs the permission %s. %s"
               .formatted(permission(model), advise(call, rules, request.api(), model)));
     }
-    authorizeProviderTools(call, request);
     return qualify(call, rules, request.api(), model);
   }
 

@@ -78,6 +78,7 @@ public final class ModelRequestService {
   private final ModelAuthorizer authorizer;
   private final DirectModelCalls directCalls;
   private final ResponsesHistoryResolver history;
+  private final ProviderThreadGuard threadGuard;
   private final LongLivedConnectionLimiter streamLimiter;
 
   public ModelRequestService(
@@ -100,6 +101,7 @@ public final class ModelRequestService {
     this.history =
         new ResponsesHistoryResolver(
             threads, new InlineExchangeFinder(jobs.modules()), jobs.modules().runs());
+    this.threadGuard = new ProviderThreadGuard(threads);
     this.streamLimiter = streamLimiter;
   }
 
@@ -219,6 +221,8 @@ public final class ModelRequestService {
             sent.withoutLabels().request(), forEndUser.tenant(), forEndUser.caller().id());
     ModelCallRules rules = authorizer.rules(forEndUser);
     String qualified = authorizer.authorize(forEndUser, rules, request);
+    threadGuard.check(forEndUser, request, rules);
+    ModelAuthorizer.authorizeProviderTools(forEndUser, request);
     ApiCall call = authorizer.choosePayer(forEndUser, rules, request.model(), qualified);
     FreezeGuard.requireUnfrozen(rules.limits(), call.caller());
     if (qualified.startsWith(AdmittedRequest.AGENT_PREFIX)) {

@@ -7,6 +7,7 @@ import io.signalbox.agents.model.pipeline.ModelCaller;
 import io.signalbox.agents.model.provider.ProviderResult;
 import io.signalbox.formats.ContentBlock;
 import io.signalbox.formats.ModelReply;
+import io.signalbox.formats.anthropic.AnthropicThreads;
 import io.signalbox.formats.codec.ClientCodecs;
 import io.signalbox.formats.codec.ClientResponses;
 import io.signalbox.formats.responses.ResponsesHistory;
@@ -162,7 +163,11 @@ final class ModelCallReport implements ModelCallRecorder, AutoCloseable {
   }
 
   /** A stream that began before the provider answered has the id of its exchange. */
-  private static List<String> clientIds(ModelCallReference reference, JsonNode body) {
+  private List<String> clientIds(ModelCallReference reference, JsonNode body) {
+    if (reference.api() == ModelApi.ANTHROPIC
+        && context.request().body().names().contains(AnthropicThreads.FIELD)) {
+      return List.of(body.path("id").asText());
+    }
     if (reference.api() != ModelApi.RESPONSES) {
       return List.of();
     }

@@ -266,9 +266,12 @@ final class ProviderConnection {
     return switch (cause) {
       case CancellationException _ ->
           new ModelAnswer.Failed(CANCELLED, "The model call was cancelled.");
-      case RefusalException _ ->
-          new ModelAnswer.Failed(
-              400, name + " does not support this request: " + cause.getMessage());
+      case RefusalException it -> {
+        var failed =
+            new ModelAnswer.Failed(
+                400, name + " does not support this request: " + it.getMessage());
+        yield it.refusal().code().flatMap(ErrorCode::parse).map(failed::withCode).orElse(failed);
+      }
       case RequestNotSentException _ ->
           new ModelAnswer.Failed(
                   503,

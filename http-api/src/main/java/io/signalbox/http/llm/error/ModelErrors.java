@@ -193,6 +193,10 @@ public final class ModelErrors {
     String prefix = code.equals(CONTEXT_CODE) ? "prompt is too long: " : "";
     String message = prefix + problem.path("detail").asText();
     ObjectNode error = Json.object().put("type", type).put("message", message).put("code", code);
+    String gatewayCode = problem.path("code").asText();
+    if (gatewayCode.equals(ErrorCode.THREAD_UNSUPPORTED_REQUEST.id())) {
+      error.putObject("details").put("error_code", gatewayCode);
+    }
     return Json.object().put("type", "error").set("error", error);
   }
 

@@ -42,6 +42,10 @@ public final class AnthropicRejections {
     }
     List<String> path = List.of(named.group(1).split("\\.", -1));
     String field = path.getLast();
+    if (path.getFirst().equals(AnthropicThreads.FIELD)
+        && AnthropicThreads.continues(rejected.path(AnthropicThreads.FIELD))) {
+      throw AnthropicThreads.refuseForProvider();
+    }
     if (ESSENTIAL.contains(field) || DATA.contains(field)) {
       return Optional.empty();
     }

@@ -73,9 +73,8 @@ final class AnthropicRequestReader {
   }
 
   AnthropicTranslation read() {
-    if (request.at("/thread/type").asText().equals("continue")) {
-      throw RefusalException.invalid(
-          "'thread' continues a conversation that only Anthropic holds. Send all messages instead.");
+    if (AnthropicThreads.continues(request.path(AnthropicThreads.FIELD))) {
+      throw AnthropicThreads.refuseForProvider();
     }
     losses.reportUnknown("", request, KNOWN_FIELDS);
     List<Prompt.Turn> turns = turns();

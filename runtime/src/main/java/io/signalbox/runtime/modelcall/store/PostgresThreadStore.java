@@ -5,6 +5,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.outage.NodeClock;
@@ -128,7 +129,11 @@ public final class PostgresThreadStore implements ThreadStore {
     if (submission.threadName().isPresent()) {
       return ThreadIdentity.named(tenant, owner, submission.threadName().get());
     }
-    JsonNode previous = submission.request().body().field("previous_response_id");
+    var body = submission.request().body();
+    JsonNode previous =
+        submission.request().api() == ModelApi.ANTHROPIC
+            ? body.field("thread").path("previous_message_id")
+            : body.field("previous_response_id");
     return Optional.ofNullable(previous.textValue())
         .flatMap(id -> pastCalls.findCall(tenant, owner, id))
         .flatMap(ModelCallRecord::request)
