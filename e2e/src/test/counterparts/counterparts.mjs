@@ -45,7 +45,7 @@ async function deliveries(secret, time) {
 const orders = {
   deliveries: async () => {
     const now = Date.now();
-    return { old: await deliveries(order.secret, now - 400_000), recent: await deliveries(order.secret, now) };
+    return { old: await deliveries(order.secret, now - 9 * 3_600_000), recent: await deliveries(order.secret, now) };
   },
   standard: () => new Webhook(order.secret).verify(order.body, order.headers) && true,
   githubSign: () => sign(order.secret, order.body),

@@ -15,12 +15,12 @@ export default function DeadLettersPage() {
   const { rows, ready, more } = usePages(['/v1/dead-letters'], (cursor, signal) => unwrap(gateway.GET('/v1/dead-letters', { params: { query: { cursor } }, signal })), 10_000)
   const halted = useQuery({ ...read('/v1/mailboxes'), refetchInterval: 10_000 }).data?.items ?? []
   return (
-    <Page title={!ready ? 'Dead letters' : rows.length + halted.length === 0 ? 'No dead letters' : 'Dead letters need attention'} lead="Events and messages that could not be delivered after repeated attempts.">
+    <Page title={!ready ? 'Dead letters' : rows.length + halted.length === 0 ? 'No dead letters' : 'Dead letters need attention'} lead="Events and messages that were not delivered.">
       {rows.length > 0 && <Card title="Dead letters">
         <Table label="Dead letters" rows={rows} of={({ id }) => id} more={more} empty="" columns={[
-          { name: 'Type', show: ({ kind, body }) => <details><summary>{KINDS[kind]}</summary><Raw value={body} /></details> },
-          { name: 'Reason', show: ({ reason, attempts }) => <>{reason}<p className="quiet">{countOf(attempts, 'attempt')}</p></> },
-          { name: 'Run', show: ({ run }) => <Link to="/runs/$id" params={{ id: run }}>{run}</Link> },
+          { name: 'Type', show: ({ kind, run, body }) => <details><summary>{run ? KINDS[kind] : 'Possible replay of a webhook'}</summary><Raw value={body} /></details> },
+          { name: 'Reason', show: ({ reason, attempts }) => <>{reason}{attempts > 0 && <p className="quiet">{countOf(attempts, 'attempt')}</p>}</> },
+          { name: 'Run', show: ({ run }) => run && <Link to="/runs/$id" params={{ id: run }}>{run}</Link> },
           { name: 'Failed at', show: ({ at }) => moment(at) },
           { name: 'Actions', acts: true, show: ({ id }) => <Resend id={id} /> },
         ]} />

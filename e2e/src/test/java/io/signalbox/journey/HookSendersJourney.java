@@ -26,6 +26,9 @@ class HookSendersJourney {
           """
               + LiveGateway.masterKey());
 
+  private static final String BODY_ONLY =
+      "header: X-S, prefix: 'sha256=', id: '{X-Id}', type: 'shop.{X-Topic}'";
+
   private final Client admin = GATEWAY.client();
 
   private void putHook(String name, String fields, String secret) throws Exception {
@@ -134,6 +137,105 @@ class HookSendersJourney {
       assertThat(isFresh(deliverSigned(hook, "b", "[3]"))).as("a retry with a new time").isFalse();
       assertThat(isFresh(deliverSigned(hook, "c", "[3]"))).as("its replay").isFalse();
     }
+  }
+
+  @Test
+  void anEventWithAnEarlierBodyIsADeadLetterThatStartsItsRunOnceWhenItIsResent() throws Exception {
+    putHook("shop", "type: custom, scheme: {%s}".formatted(BODY_ONLY), "journey-secret");
+    admin
+        .send(
+            "POST",
+            "/v1/workflows",
+            """
+            document: {dsl: '1.0.0', namespace: shop, name: paid, version: '1.0.0'}
+            schedule: {on: {one: {with: {type: shop.paid}}}}
+            do: [{note: {set: {seen: true}}}]
+            """,
+            "Content-Type",
+            "application/yaml")
+        .expect(201);
+    assertThat(isFresh(deliverTopic("shop", "1", "created"))).isTrue();
+    assertThat(deliverTopic("shop", "1", "created").json().has("deadLetter")).isFalse();
+    String letter =
+        deliverTopic("shop", "2", "paid").expect(202).json().required("deadLetter").asText();
+    assertThat(deliverTopic("shop", "2", "paid").json().path("deadLetter").asText())
+        .isEqualTo(letter);
+    assertThat(admin.get("/v1/dead-letters").json().path("items"))
+        .filteredOn(it -> it.at("/body/source").asText().endsWith(":shop"))
+        .singleElement()
+        .asString()
+        .contains(letter, "shop.paid", "may be a replay", "\"kind\":\"event\"");
+    String runs =
+        "select count(*) as n from delivery where kind = 'start' and source like '%:shop'";
+    assertThat(query(runs)).isZero();
+
+    admin.post("/v1/dead-letters/" + letter + "/resend", "{}").expect(202);
+    admin.post("/v1/dead-letters/" + letter + "/resend", "{}").problem(404);
+    Eventually.get(
+        "the run",
+        () -> admin.get("/v1/runs?namespace=shop&status=completed").json().path("items").size(),
+        it -> it == 1);
+    JsonNode retry = deliverTopic("shop", "2", "paid").json();
+    assertThat(retry.has("deadLetter") || retry.path("fresh").asBoolean()).isFalse();
+    assertThat(query(runs)).isOne();
+  }
+
+  @Test
+  void replaysAreKeptUpToALimitAndNeverDisplaceTheEventThatHasTheirId() throws Exception {
+    putHook("flood", "type: jira", "journey-secret");
+    deliverSigned("flood", "a", "[1]").expect(202);
+    String letter = deliverSigned("flood", "b", "[1]").json().required("deadLetter").asText();
+    assertThat(isFresh(deliverSigned("flood", "b", "[2]"))).isTrue();
+    admin.post("/v1/dead-letters/" + letter + "/resend", "{}").problem(409);
+    assertThat(
+            execute(
+                """
+        insert into dead_letter (tenant, id, kind, attempts, reason, run, target, source, event_id, body)
+        select tenant, 'copy' || n, kind, 0, reason, run, target, source, n, body
+          from dead_letter, generate_series(1, 999) n where id = '%s'
+        """
+                    .formatted(letter)))
+        .isEqualTo(999);
+    deliverSigned("flood", "c", "[1]").problem(409);
+    assertThat(lastRefusal("flood").toString()).contains("dead letters");
+    assertThat(isFresh(deliverSigned("flood", "c", "[3]"))).isTrue();
+    execute("delete from dead_letter where source like '%:flood'");
+  }
+
+  @Test
+  void aSchemeThatTakesEqualBodiesForReplaysGetsAWarningUntilItSaysSo() throws Exception {
+    admin.put("/v1/secrets/equal", "{value: journey-secret}").expect(201);
+    Map<String, String> warnings =
+        Map.of(
+            BODY_ONLY,
+            "becomes a dead letter",
+            "header: X-S",
+            "is dropped",
+            "header: X-S, id: '{/id}'",
+            "",
+            "header: X-S, id: '{X-Id}', signed: '{X-Id}.{body}'",
+            "",
+            BODY_ONLY + ", uniqueSignature: true",
+            "",
+            BODY_ONLY + ", uniqueSignature: false",
+            "");
+    for (var it : warnings.entrySet()) {
+      String hook = "{type: custom, secret: equal, scheme: {%s}}".formatted(it.getKey());
+      JsonNode saved = admin.put("/v1/hooks/equal", hook).json();
+      assertThat(saved.path("name").asText()).isEqualTo("equal");
+      assertThat(saved.path("warnings").isEmpty()).as(hook).isEqualTo(it.getValue().isEmpty());
+      assertThat(saved.path("warnings").toString()).contains(it.getValue());
+    }
+    admin.put(
+        "/v1/hooks/equal",
+        "{type: custom, secret: equal, scheme: {%s, uniqueSignature: false}}".formatted(BODY_ONLY));
+    assertThat(isFresh(deliverTopic("equal", "1", "created"))).isTrue();
+    assertThat(isFresh(deliverTopic("equal", "2", "shipped"))).isTrue();
+  }
+
+  private Client.Reply deliverTopic(String hook, String id, String topic) throws Exception {
+    String body = "{\"order\": 1001}";
+    return deliver(hook, body, "X-S", GitHubWebhookSigner.sign(body), "X-Id", id, "X-Topic", topic);
   }
 
   private Client.Reply deliverSigned(String hook, String id, String body) throws Exception {

@@ -101,7 +101,9 @@ public record HookKind(WebhookDirectory directory) implements ResourceKind<HookK
               .formatted(name));
     }
     context.requireRoom(name(), name, MAX_HOOKS, MAX_PER_TEAM);
-    return ResourceKind.super.store(context, name, hook).withWarnings(findWarnings(context, hook));
+    List<String> warnings = new ArrayList<>(findTeamWarnings(context, hook));
+    findSchemeWarning(hook).ifPresent(warnings::add);
+    return ResourceKind.super.store(context, name, hook).withWarnings(warnings);
   }
 
   /** The author may know the secret, so a hook must be able to do no more than its author. */
@@ -123,7 +125,22 @@ public record HookKind(WebhookDirectory directory) implements ResourceKind<HookK
     new SecretUseCheck(directory.connections()).require(call, List.of(hook.secret()));
   }
 
-  private static List<String> findWarnings(ResourceContext context, Definition hook) {
+  /** The senders that have a preset do not repeat a body. */
+  private static Optional<String> findSchemeWarning(Definition hook) {
+    WebhookScheme scheme = WebhookScheme.of(hook.type(), "", hook.scheme());
+    boolean isChosen = hook.scheme().filter(it -> it.has("uniqueSignature")).isPresent();
+    if (hook.type() != WebhookSettings.Kind.CUSTOM || isChosen || !scheme.confusesEqualBodies()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "Only the body is signed, so an event with the body of an earlier one counts as a replay and %s. If the sender can repeat a body, set scheme.uniqueSignature to false. Otherwise set it to true."
+            .formatted(
+                scheme.id().isEmpty()
+                    ? "is dropped, unless scheme.id tells them apart"
+                    : "becomes a dead letter"));
+  }
+
+  private static List<String> findTeamWarnings(ResourceContext context, Definition hook) {
     if (!hook.teams().isEmpty() && !context.call().caller().membership().separated()) {
       return List.of("Every team gets the events of this hook until teams are separated.");
     }

@@ -27,7 +27,7 @@ public record WebhookPublisher(ModuleClient<EventCommand, EventCommand.Reply> ev
     CloudEvent event = hook.teams().isEmpty() ? received : addressToTeams(hook, received);
     ObjectNode receipt =
         Json.object().put("source", event.source()).put("id", event.id()).put("type", event.type());
-    // The signed key is first, so that a replay under a new ID stores nothing.
+    // The signed key is first, so that a replay under a new ID cannot take that ID.
     List<String> keys =
         Stream.concat(fingerprint.stream().map(it -> "signed " + it), Stream.of("id " + event.id()))
             .map(it -> Sha256.hexOfLines(event.source(), EventAudience.nameOf(event), it))
@@ -36,7 +36,11 @@ public record WebhookPublisher(ModuleClient<EventCommand, EventCommand.Reply> ev
         .ask(
             EventCommand.Reply.Accepted.class,
             replyTo -> new EventCommand.Publish(hook.tenant(), List.of(event), "", keys, replyTo))
-        .thenApply(accepted -> receipt.put("fresh", accepted.fresh() > 0));
+        .thenApply(
+            accepted -> {
+              accepted.deadLetter().ifPresent(it -> receipt.put("deadLetter", it));
+              return receipt.put("fresh", accepted.fresh() > 0);
+            });
   }
 
   private static CloudEvent addressToTeams(WebhookSettings hook, CloudEvent event) {

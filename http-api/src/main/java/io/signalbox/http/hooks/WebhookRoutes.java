@@ -40,9 +40,10 @@ public record WebhookRoutes(
       return accept(hook, call);
     } catch (ProblemException e) {
       if (e.status() != 401 && e.status() < 500) {
-        // The problem's own detail may quote the body.
+        // The problem's own detail may quote the body, except for the conflict of too many replays.
         String detail = "The signature is valid, but the body or the delivery's ID cannot be read.";
-        hooks.noteRefusal(hook.tenant(), hook.name(), e.errorCodeId(), detail);
+        hooks.noteRefusal(
+            hook.tenant(), hook.name(), e.errorCodeId(), e.status() == 409 ? e.detail() : detail);
       }
       throw e;
     }

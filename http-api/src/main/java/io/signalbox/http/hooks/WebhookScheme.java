@@ -257,6 +257,17 @@ public record WebhookScheme(
         .formatted(header, time.place.isEmpty() ? "" : " within the last " + age);
   }
 
+  /** Returns whether two different events of the sender can have the same signed text. */
+  boolean confusesEqualBodies() {
+    boolean hasIdInBody =
+        !id.isEmpty()
+            && id.groups().stream()
+                .flatMap(DeliveryTemplate::placesOf)
+                .allMatch(it -> it.startsWith("/"));
+    boolean signsOnlyBody = signature.signed.groups().stream().allMatch("body"::equals);
+    return uniqueSignature && signsOnlyBody && !hasIdInBody && time.place.isEmpty();
+  }
+
   /** Returns what identifies a verified delivery even if somebody has changed its unsigned ID. */
   Optional<String> fingerprint(Delivery delivery) {
     return uniqueSignature

@@ -79,8 +79,16 @@ public sealed interface EventCommand {
 
   /** The replies of the event router. */
   sealed interface Reply {
-    /** The events were accepted, and {@code fresh} of them were new. */
-    record Accepted(int fresh) implements Reply {}
+    /**
+     * The events were accepted, and {@code fresh} of them were new.
+     *
+     * @param deadLetter the dead letter that keeps a hook's delivery, which may be a replay
+     */
+    record Accepted(int fresh, Optional<String> deadLetter) implements Reply {
+      public Accepted(int fresh) {
+        this(fresh, Optional.empty());
+      }
+    }
 
     record Refused(Refusal refusal) implements Reply {}
 

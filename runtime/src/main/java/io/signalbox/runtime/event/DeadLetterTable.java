@@ -145,7 +145,7 @@ final class DeadLetterTable {
     long last = 0;
     boolean more = false;
     String sql =
-        "select ordinal, id, kind, at, attempts, reason, run, body from dead_letter"
+        "select ordinal, id, replace(kind, 'hook', 'event') as kind, at, attempts, reason, run, body from dead_letter"
             + " where tenant = ? and ordinal < ? order by ordinal desc limit ?";
     try (ResultSet rows =
         Sql.open(connection, Sql.ALL_ROWS, sql, tenant, before.orElse(Long.MAX_VALUE), limit + 1)) {
@@ -200,7 +200,7 @@ final class DeadLetterTable {
     String sql =
         """
             with again as (
-              delete from dead_letter where tenant = ? and id = ? and kind <> 'notification'
+              delete from dead_letter where tenant = ? and id = ? and kind in ('event', 'start')
               returning *),
             kept as (
               insert into inbox (tenant, source, id, type, body, emitted_by)

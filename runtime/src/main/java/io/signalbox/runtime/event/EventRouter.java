@@ -276,8 +276,7 @@ public final class EventRouter {
       outcome.failure().ifPresent(it -> warn("Could not store events", it));
       for (int i = 0; i < part.size(); i++) {
         int index = i;
-        Optional<Reply> accepted =
-            outcome.result().map(it -> new Reply.Accepted(it.fresh().get(index)));
+        Optional<Reply> accepted = outcome.result().map(it -> it.replies().get(index));
         part.get(i)
             .replyTo()
             .tell(accepted.orElseGet(() -> refused(outcome.failure().orElseThrow())));

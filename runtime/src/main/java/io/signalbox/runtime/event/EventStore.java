@@ -100,12 +100,7 @@ final class EventStore {
     Map<String, CompletableFuture<List<EventTrigger>>> triggersByTenant = new HashMap<>();
     for (EventCommand.Publish publication : batch) {
       triggersByTenant.computeIfAbsent(
-          publication.tenant(),
-          tenant ->
-              definitions
-                  .scheduledOnEvents(
-                      tenant, (scheduled, rules) -> triggers.of(tenant, scheduled, rules))
-                  .toCompletableFuture());
+          publication.tenant(), tenant -> findTriggers(tenant).toCompletableFuture());
     }
     return CompletableFuture.allOf(triggersByTenant.values().toArray(CompletableFuture[]::new))
         .thenApplyAsync(
@@ -120,6 +115,11 @@ final class EventStore {
                               PublicationWriter.publish(connection, part, scheduled, settings)));
             },
             database.threads());
+  }
+
+  private CompletionStage<List<EventTrigger>> findTriggers(String tenant) {
+    return definitions.scheduledOnEvents(
+        tenant, (scheduled, rules) -> triggers.of(tenant, scheduled, rules));
   }
 
   /**
@@ -236,10 +236,18 @@ final class EventStore {
   }
 
   CompletionStage<Reply> resend(EventCommand.Resend command) {
+    return findTriggers(command.tenant()).thenCompose(it -> resend(command, it));
+  }
+
+  private CompletionStage<Reply> resend(EventCommand.Resend command, List<EventTrigger> scheduled) {
     AuditNote entry = AuditNote.done(command.tenant(), command.by(), "event.resend", command.id());
     return database.call(
         connection -> {
-          Reply reply = resend(connection, command.tenant(), command.id());
+          Optional<EventCommand.Publish> replay = ReplayLetters.find(connection, command);
+          Reply reply =
+              replay.isPresent()
+                  ? release(connection, command.id(), replay.get(), scheduled)
+                  : resend(connection, command.tenant(), command.id());
           if (reply instanceof Reply.Resent) {
             AuditOutbox.store(connection, entry);
           }
@@ -258,10 +266,7 @@ final class EventStore {
       Optional<String> run = letter.get().run();
       if (!EventInbox.keepFor(connection, arrival, run)) {
         connection.rollback();
-        return new Reply.Refused(
-            new Refusal.Conflict(
-                "A different event now has the source and ID of dead letter %s. Publish the letter's event under a new ID."
-                    .formatted(id)));
+        return refuseTakenId(id);
       }
       SubscriberFinder.find(
           connection,
@@ -272,9 +277,34 @@ final class EventStore {
             DeliveryTable.insert(connection, selected, Duration.ZERO);
           });
     }
-    return DeadLetterTable.resend(connection, tenant, id)
-        ? new Reply.Resent()
-        : new Reply.Refused(new Refusal.NotFound("There is no dead letter " + id + "."));
+    return DeadLetterTable.resend(connection, tenant, id) ? new Reply.Resent() : refuseMissing(id);
+  }
+
+  /** Publishes a hook's delivery as if it had just arrived. The next poll finds its deliveries. */
+  private Reply release(
+      Connection connection, String id, EventCommand.Publish delivery, List<EventTrigger> scheduled)
+      throws SQLException {
+    var byTenant = Map.of(delivery.tenant(), scheduled);
+    Published published =
+        PublicationWriter.publish(connection, List.of(delivery), byTenant, settings);
+    boolean isNew = published.replies().equals(List.of(new Reply.Accepted(1)));
+    boolean existed = ReplayLetters.delete(connection, delivery.tenant(), id);
+    if (isNew && existed) {
+      return new Reply.Resent();
+    }
+    connection.rollback();
+    return existed ? refuseTakenId(id) : refuseMissing(id);
+  }
+
+  private static Reply refuseTakenId(String id) {
+    return new Reply.Refused(
+        new Refusal.Conflict(
+            "A different event now has the source and ID of dead letter %s. Publish the letter's event under a new ID."
+                .formatted(id)));
+  }
+
+  private static Reply refuseMissing(String id) {
+    return new Reply.Refused(new Refusal.NotFound("There is no dead letter " + id + "."));
   }
 
   /** Removes one batch of expired rows from each table. */
@@ -305,11 +335,11 @@ final class EventStore {
     /**
      * The committed result.
      *
-     * @param fresh the number of new events in each publication
+     * @param replies the answer to each publication
      * @param deliveries the deliveries that need not wait for a poll
      * @param more whether further deliveries are in the table and due immediately
      */
-    record Published(List<Integer> fresh, List<EventDelivery> deliveries, boolean more) {}
+    record Published(List<Reply> replies, List<EventDelivery> deliveries, boolean more) {}
 
     static Published publish(
         Connection connection,
@@ -317,13 +347,14 @@ final class EventStore {
         Map<String, List<EventTrigger>> scheduled,
         EventSettings settings)
         throws SQLException {
-      List<EventCommand.Publish> publications = HookTables.withoutRepeats(connection, requested);
+      Map<Integer, Reply> repeats = HookTables.findRepeats(connection, requested);
       List<Arrival> arrivals = new ArrayList<>();
-      for (EventCommand.Publish publication : publications) {
-        publication
-            .events()
-            .forEach(
-                it -> arrivals.add(new Arrival(publication.tenant(), it, publication.emitter())));
+      for (int i = 0; i < requested.size(); i++) {
+        EventCommand.Publish publication = requested.get(i);
+        for (CloudEvent it :
+            repeats.containsKey(i) ? List.<CloudEvent>of() : publication.events()) {
+          arrivals.add(new Arrival(publication.tenant(), it, publication.emitter()));
+        }
       }
 
       List<Arrival> named = EventInbox.separateAudiences(connection, arrivals);
@@ -344,23 +375,33 @@ final class EventStore {
       collector.add(TriggerMatcher.find(connection, inserted, scheduled));
       SubscriberFinder.find(connection, inserted, collector::add);
       return new Published(
-          countNew(publications, named.iterator(), inserted), collector.immediate, collector.more);
+          answer(requested, repeats, named.iterator(), inserted),
+          collector.immediate,
+          collector.more);
     }
 
-    private static List<Integer> countNew(
-        List<EventCommand.Publish> publications, Iterator<Arrival> named, List<Arrival> inserted) {
+    private static List<Reply> answer(
+        List<EventCommand.Publish> publications,
+        Map<Integer, Reply> repeats,
+        Iterator<Arrival> named,
+        List<Arrival> inserted) {
       Set<EventKey> names = new HashSet<>();
       inserted.forEach(it -> names.add(it.key()));
-      List<Integer> fresh = new ArrayList<>();
+      List<Reply> replies = new ArrayList<>();
       for (EventCommand.Publish publication : publications) {
+        Reply repeated = repeats.get(replies.size());
+        if (repeated != null) {
+          replies.add(repeated);
+          continue;
+        }
         int count = 0;
         for (CloudEvent _ : publication.events()) {
           // An event counts as new only for the first publication that contains it.
           count += names.remove(named.next().key()) ? 1 : 0;
         }
-        fresh.add(count);
+        replies.add(new Reply.Accepted(count));
       }
-      return fresh;
+      return replies;
     }
 
     /**

@@ -3,11 +3,11 @@ package io.signalbox.runtime.event;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.event.EventCommand.NoteHookRefusal;
 import io.signalbox.protocol.event.EventCommand.Publish;
+import io.signalbox.protocol.event.EventCommand.Reply;
 import io.signalbox.protocol.event.HookRefusal;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -21,26 +21,37 @@ final class HookTables {
 
   private HookTables() {}
 
-  /** Records the publications' deliveries, and returns them without the events of repeated ones. */
-  static List<Publish> withoutRepeats(Connection connection, List<Publish> publications)
+  /**
+   * Records the publications' deliveries, and returns the answers to the repeated ones by their
+   * position. Their events must not be published.
+   */
+  static Map<Integer, Reply> findRepeats(Connection connection, List<Publish> publications)
       throws SQLException {
-    List<Publish> result = new ArrayList<>(publications);
+    Map<Integer, Reply> answers = new HashMap<>();
     // All writers insert in the same order, so that they do not deadlock.
     List<Integer> deliveries =
-        IntStream.range(0, result.size())
-            .filter(it -> !result.get(it).deliveryKeys().isEmpty())
+        IntStream.range(0, publications.size())
+            .filter(it -> !publications.get(it).deliveryKeys().isEmpty())
             .boxed()
             .sorted(
                 Comparator.comparing(
-                    it -> result.get(it).deliveryKeys().getLast() + result.get(it).tenant()))
+                    publications::get,
+                    Comparator.comparing(it -> it.deliveryKeys().getLast() + it.tenant())))
             .toList();
     for (int index : deliveries) {
-      Publish it = result.get(index);
+      Publish it = publications.get(index);
       if (!insertKeys(connection, it)) {
-        result.set(index, new Publish(it.tenant(), List.of(), it.replyTo()));
+        boolean isRetry = isKnown(connection, it.tenant(), it.deliveryKeys().getLast());
+        answers.put(index, isRetry ? new Reply.Accepted(0) : ReplayLetters.keep(connection, it));
       }
     }
-    return result;
+    return answers;
+  }
+
+  private static boolean isKnown(Connection connection, String tenant, String key)
+      throws SQLException {
+    String sql = "select 1 from hook_delivery where (tenant, key) = (?, ?)";
+    return Sql.exists(connection, sql, tenant, key);
   }
 
   /** Stops at the first known key, and returns whether all were new. */
