@@ -59,7 +59,7 @@ public record OutboundResponse(int status, HttpHeaders headers, ByteString body)
     return ErrorExcerpt.of(body.take(2_000).decodeString(charset()));
   }
 
-  private Charset charset() {
+  Charset charset() {
     var declared = CHARSET.matcher(headers.firstValue("content-type").orElse(""));
     return declared.find() && Charset.isSupported(declared.group(1))
         ? Charset.forName(declared.group(1))

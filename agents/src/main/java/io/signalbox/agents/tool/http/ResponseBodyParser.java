@@ -1,5 +1,6 @@
 package io.signalbox.agents.tool.http;
 
+import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -9,6 +10,7 @@ import io.signalbox.agents.tool.outcome.OutcomeClassifier;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.support.json.UntrustedJson;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /** Converts a response body to JSON data. */
@@ -37,7 +39,7 @@ public final class ResponseBodyParser {
   public static JsonNode json(OutboundResponse response, OutcomeClassifier classifier)
       throws CallException {
     try {
-      return UntrustedJson.STRICT_READER.readTree(response.body().toArray());
+      return readJson(response);
     } catch (IOException e) {
       String problem =
           e instanceof StreamConstraintsException limit
@@ -46,6 +48,18 @@ public final class ResponseBodyParser {
       String detail = "The server answered %d with %s".formatted(response.status(), problem);
       var error = CallException.error("runtime", 502, detail);
       throw new CallException(classifier.classify(new CallEnding.ResponseUnreadable(error)));
+    }
+  }
+
+  /** Many servers send UTF-8 whatever they declare, so the declared character set comes second. */
+  private static JsonNode readJson(OutboundResponse response) throws IOException {
+    try {
+      return UntrustedJson.STRICT_READER.readTree(response.body().toArray());
+    } catch (JsonParseException e) {
+      if (response.charset().equals(StandardCharsets.UTF_8)) {
+        throw e;
+      }
+      return UntrustedJson.STRICT_READER.readTree(response.text());
     }
   }
 

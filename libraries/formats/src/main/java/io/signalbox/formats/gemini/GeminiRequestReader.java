@@ -180,11 +180,6 @@ final class GeminiRequestReader {
     Optional<String> level =
         Optional.of(config.path("thinkingLevel").asText().toLowerCase(Locale.ROOT))
             .filter(it -> !it.isEmpty() && !it.equals("thinking_level_unspecified"));
-    if (level.filter(it -> !Set.of("minimal", "low", "medium", "high").contains(it)).isPresent()) {
-      throw RefusalException.invalid(
-          "'thinkingLevel' must be MINIMAL, LOW, MEDIUM or HIGH, but it is '%s'."
-              .formatted(config.path("thinkingLevel").asText()));
-    }
     // A budget of -1 lets the model decide.
     Optional<Integer> budget = GeminiFields.integer(config, "thinkingBudget", -1);
     boolean visible = config.path("includeThoughts").asBoolean();

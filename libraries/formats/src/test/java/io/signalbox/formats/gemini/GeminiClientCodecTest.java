@@ -263,13 +263,19 @@ class GeminiClientCodecTest {
       'generationConfig':{'responseModalities':['IMAGE']}               | responseModalities
       'generationConfig':{'responseMimeType':'text/x.enum'}             | text/x.enum
       'generationConfig':{'responseSchema':{},'responseJsonSchema':{}}  | responseSchema
-      'generationConfig':{'thinkingConfig':{'thinkingLevel':'DEEP'}}    | DEEP
       """)
   void aRequestThatCannotBeTranslatedIsRefusedByName(String field, String name) {
     String request = "{" + field + (field.startsWith("'contents'") ? "" : "," + HELLO) + "}";
     assertThatThrownBy(() -> prompt(request))
         .isInstanceOf(RefusalException.class)
         .hasMessageContaining("'" + name + "'");
+  }
+
+  @Test
+  void aThinkingLevelIsPassedOnWhateverItsName() {
+    String request =
+        "{'generationConfig':{'thinkingConfig':{'thinkingLevel':'XHIGH'}}," + HELLO + "}";
+    assertThat(prompt(request).options().thinking().orElseThrow().effort()).contains("xhigh");
   }
 
   @Test
