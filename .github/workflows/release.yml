@@ -62,6 +62,7 @@ jobs:
           mkdir out
           cp "$built.tar.gz" "$built.cdx.json" target/distribution/parts/*.tar.gz out/
           [ "$PLATFORM" != linux-x86_64 ] || cp "$built"/sdk/signalbox-* out/
+          deploy/distribution/pack-pypi-wheel "$built/sdk/python" pypi
       - name: Build the image, and run the demo in it
         run: |
           docker build --file deploy/Containerfile --tag "signalbox:$PLATFORM" .
@@ -72,6 +73,11 @@ jobs:
         with:
           name: files-${{ matrix.platform }}
           path: out/*
+      - if: matrix.platform == 'linux-x86_64'
+        uses: actions/upload-artifact@v6
+        with:
+          name: pypi
+          path: pypi/*
       - uses: actions/upload-artifact@v6
         with:
           name: image-${{ matrix.platform }}
@@ -86,13 +92,14 @@ jobs:
     environment: release
     permissions:
       contents: write
+      id-token: write
     env:
       REGISTRY: ${{ vars.RELEASE_REGISTRY }}
     steps:
-      - name: Require every credential, so that no release is published in part
+      - name: Require the registry's login, so that no release is published in part
         if: env.COMPLETE != 'true'
         env:
-          COMPLETE: ${{ secrets.REGISTRY_USER && secrets.REGISTRY_PASSWORD && secrets.PYPI_TOKEN && secrets.NPM_TOKEN && 'true' }}
+          COMPLETE: ${{ secrets.REGISTRY_USER && secrets.REGISTRY_PASSWORD && 'true' }}
         run: |
           echo "Add the secrets that docs/contributing/releasing.md lists to the environment release."
           exit 1
@@ -105,6 +112,28 @@ jobs:
         with:
           pattern: image-*
           merge-multiple: true
+      - uses: actions/download-artifact@v6
+        with:
+          name: pypi
+          path: pypi
+      # The SDKs come first, because only an upload shows whether a registry trusts this workflow.
+      - name: Publish the Python SDK
+        uses: pypa/gh-action-pypi-publish@release/v1
+        with:
+          packages-dir: pypi
+          skip-existing: true
+      # Trusted publishing needs npm 11.5.1 or newer, which comes with this version.
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - name: Publish the TypeScript SDK
+        run: |
+          tar -xf files/signalbox-npm-*.tgz
+          cd package
+          # npm refuses a package that does not name the repository that publishes it.
+          npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
+          npm pkg delete scripts
+          npm view "signalbox@${GITHUB_REF_NAME#v}" version | grep . || npm publish
       - name: Push the image and the chart
         env:
           REGISTRY_USER: ${{ secrets.REGISTRY_USER }}
@@ -119,17 +148,6 @@ jobs:
           done
           docker buildx imagetools create --tag "$image" "$image-linux-x86_64" "$image-linux-aarch64"
           helm push files/signalbox-chart-*.tgz "oci://$REGISTRY/charts"
-      - name: Publish the Python SDK
-        env:
-          TWINE_USERNAME: __token__
-          TWINE_PASSWORD: ${{ secrets.PYPI_TOKEN }}
-        run: pipx run twine upload --skip-existing files/*.whl
-      - name: Publish the TypeScript SDK
-        env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
-        run: |
-          npm config set "$(npm config get registry | sed 's/^https://'):_authToken" "$NPM_TOKEN"
-          npm view "signalbox@${GITHUB_REF_NAME#v}" version || npm publish ./files/signalbox-npm-*.tgz
       - name: Create the release
         working-directory: files
         env:
