@@ -11,6 +11,10 @@ on:
         description: The time limit of the tests
         type: number
         default: 60
+      newest-clients:
+        description: Whether the model clients are raised to their newest versions first
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -37,6 +41,11 @@ jobs:
           # Compatibility tests read the commits of earlier releases.
           fetch-depth: 0
           persist-credentials: false
+      - if: inputs.newest-clients
+        run: |
+          apt-get install -y --no-install-recommends npm python3-pip
+          python3 sdk/tests/newest_clients.py
+          git diff --unified=0 -- '*requirements.txt' '*package.json'
       - run: xargs .ci/run <<<"$ARGUMENTS"
         shell: bash
         timeout-minutes: ${{ inputs.minutes }}

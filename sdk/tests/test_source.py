@@ -29,6 +29,7 @@ TYPED = (
     "sdk/tests/actions",
     "examples/get-started/refund.py",
     "sdk/tests/standalone_java.py",
+    "sdk/tests/newest_clients.py",
     *(f"sdk/tests/model_clients/{it}" for it in MODEL_CLIENTS),
 )
 

@@ -19,9 +19,9 @@ PROGRAMS = INSTALLED / "node_modules/.bin"
 def install() -> None:
     """Installs the locked versions from npm, unless they are installed already."""
     lock, stamp = (MANIFESTS / "package-lock.json").read_text(), INSTALLED / "installed-lock.json"
+    shutil.copytree(MANIFESTS, INSTALLED, dirs_exist_ok=True)
     if stamp.exists() and stamp.read_text() == lock:
         return
-    shutil.copytree(MANIFESTS, INSTALLED, dirs_exist_ok=True)
     subprocess.run(["npm", "install", "--no-audit", "--no-fund", "--ignore-scripts"], cwd=INSTALLED, check=True, timeout=1800)
     # These scripts only put the program for this platform in place. Gemini CLI needs a newer Node.js than the other tests.
     for package, script in (

@@ -1,13 +1,16 @@
 """Claude Code, Codex, Gemini CLI and OpenCode each do a task with two tool calls, against the stand-in."""
 
 import re
+import subprocess
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 from . import coding_agents
 from .coding_agents import claude_code, codex, gemini_cli, opencode
 from .stand_in import script
+from .test_local_tools import eventually
 
 pytestmark = pytest.mark.long
 
@@ -83,6 +86,26 @@ def test_a_redacted_value_reaches_the_file_but_never_the_provider(gateway, recei
     assert (project / "copy.txt").read_text().strip() == f"password-{value}"
     assert [it.refusal for it in received if it.refusal] == []
     assert value not in str([it.body for it in received])
+
+
+@pytest.mark.parametrize("client", NATIVE)
+def test_the_starter_policy_lets_an_ordinary_command_run_and_holds_a_forced_push(gateway, tmp_path, client):
+    key = gateway.new_caller(*NATIVE[client][1]).key
+    home, project = tmp_path / "home", tmp_path / "project"
+    home.mkdir()
+    subprocess.run(["git", "init", "--quiet", project], check=True)
+    template = next(it for it in gateway.ask("GET", "/v1/policy-templates")["items"] if it["name"] == "coding-agents")
+    gateway.ask("PUT", "/v1/policies/starter", {"rules": template["rules"]})
+    try:
+        assert "No commits yet" in client(gateway.url, key, None, "Run `git status`.").run(home, project)
+        with ThreadPoolExecutor() as threads:
+            pushing = threads.submit(client(gateway.url, key, None, "Run `git push --force`.").run, home, project)
+            [held] = eventually(lambda: gateway.ask("GET", "/v1/approvals?status=open")["items"], 1)
+            gateway.ask("POST", f"/v1/approvals/{held['id']}/decisions", {"decision": "reject"})
+        assert "force-push" in str(held)
+        assert "No configured push destination" not in pushing.result()
+    finally:
+        gateway.ask("DELETE", "/v1/policies/starter")
 
 
 @pytest.mark.parametrize("client", NATIVE)

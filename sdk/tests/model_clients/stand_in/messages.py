@@ -12,6 +12,8 @@ ERRORS = {401: "authentication_error", 404: "not_found_error", 429: "rate_limit_
 SIGNED = {"type": "thinking", "thinking": script.THOUGHT, "signature": script.signature("anthropic")}
 #: The id of a call shows whether a thinking block came with it.
 SIGNED_CALL = "toolu_signed"
+#: Each conversation with the field `thread`, by the id of its last reply.
+_THREADS: dict[str, Json] = {}
 
 
 def _blocks(content: str | list[Json]) -> list[Json]:
@@ -22,7 +24,18 @@ def _thinks(body: Json) -> bool:
     return body.get("thinking", {}).get("type") in ("enabled", "adaptive")
 
 
+def _with_thread(body: Json) -> Json:
+    """Returns a request as if it had the earlier messages and the tools of the thread that it continues."""
+    if body.get("thread", {}).get("type") != "continue":
+        return body
+    earlier = _THREADS.get(body["thread"]["previous_message_id"])
+    if earlier is None:
+        raise script.RefusalError("The thread was not found.", 404)
+    return {**earlier, **body, "messages": earlier["messages"] + body["messages"]}
+
+
 def read(body: Json, betas: str) -> Conversation:
+    body = _with_thread(body)
     if not betas:  # A beta may add fields.
         require_known(body, FIELDS, "fields")
     require(body.get("max_tokens", 0) > body.get("thinking", {}).get("budget_tokens", 0), "max_tokens must exceed the thinking budget.")
@@ -56,12 +69,16 @@ def whole(body: Json, reply: str | ToolCall) -> Json:
     if isinstance(reply, ToolCall):
         prefix, inputs = SIGNED_CALL if _thinks(body) else "toolu_", (reply.arguments, *reply.further)
         blocks = [{"type": "tool_use", "id": script.new_id(prefix), "name": reply.name, "input": it} for it in inputs]
+    content, message_id = [SIGNED, *blocks] if _thinks(body) else blocks, script.new_id("msg_")
+    if "thread" in body:
+        request = _with_thread(body)
+        _THREADS[message_id] = {**request, "messages": [*request["messages"], {"role": "assistant", "content": content}]}
     return {
-        "id": script.new_id("msg_"),
+        "id": message_id,
         "type": "message",
         "role": "assistant",
         "model": body["model"],
-        "content": [SIGNED, *blocks] if _thinks(body) else blocks,
+        "content": content,
         "stop_reason": "tool_use" if isinstance(reply, ToolCall) else "end_turn",
         "stop_sequence": None,
         "usage": {
