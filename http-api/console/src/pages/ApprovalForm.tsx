@@ -41,6 +41,7 @@ import {
 } from './decision'
 import { EarlierCalls } from './EarlierCalls'
 import { EarlierDecisions } from './EarlierDecisions'
+import { FolderChoice } from './FolderChoice'
 import { HoldAdvice } from './HoldAdvice'
 import { LocalCallArguments } from './LocalCallArguments'
 import { PlanDifferences } from './PlanDifferences'
@@ -77,6 +78,7 @@ export function ApprovalForm({ approval, submit, session }: Props) {
   const [reason, setReason] = useState('')
   const [asked, ask] = useState(false)
   const [repeats, setRepeats] = useState(false)
+  const [folder, setFolder] = useState('')
   const items = useItemAnswers(approval)
   const field = useRef<HTMLInputElement>(null)
   const suspended = run?.status === 'suspended'
@@ -127,6 +129,7 @@ export function ApprovalForm({ approval, submit, session }: Props) {
         ...(seen.argumentsHash && { argumentsHash: seen.argumentsHash }),
         ...(decision === 'approve' && edited.length > 0 && { arguments: sent as never }),
         ...(decision === 'approve' && repeatable && repeats && { repeats }),
+        ...(decision === 'approve' && repeatable && folder !== '' && { folder }),
       }),
     onSuccess: (after) => {
       look(after)
@@ -465,6 +468,7 @@ export function ApprovalForm({ approval, submit, session }: Props) {
                 </span>
               </label>
             )}
+            {repeatable && <FolderChoice details={approval.details} value={folder} onChange={setFolder} />}
             <TextField className={css.reason!} value={reason} onChange={setReason}>
               <Label>
                 {words ? 'Your answer' : 'Reason'}{' '}

@@ -42,7 +42,7 @@ interface RequestDetails { userRequest?: string; userRequestUntrusted?: boolean;
 export const requestDetails = ({ tool, details, preview }: Approval): RequestDetails => ((Boolean(tool) || Boolean(preview?.data)) && (details as RequestDetails | null)) || {}
 
 const REQUEST_DETAILS = ['userRequest', 'userRequestIn', 'userRequestUntrusted', 'argumentErrors', 'endUser', 'confirmed', 'fixedArguments', 'reasonWithheld', 'retried', 'earlierDecisions', 'requestedArguments', 'lastEdit', 'previousFacts', 'editable', 'declaredApproval']
-const LOCAL_DETAILS = ['repeatKey', 'repeatSubjects', 'local', 'callId', 'workingDirectory', 'toolNamespace']
+const LOCAL_DETAILS = ['repeatKey', 'repeatSubjects', 'folders', 'folderKeys', 'local', 'callId', 'workingDirectory', 'toolNamespace']
 
 /** Returns the details of a request. For a call, it omits internal fields and those that the page shows elsewhere. */
 export function otherDetails(approval: Approval): object | null {

@@ -10,3 +10,4 @@ guardrail:
 taintRule:
   onSteered: ask
   ruleOfTwo: ask
+  ownLists: true

@@ -140,6 +140,7 @@ final class ApprovalsCommand extends PageCommand {
       printField(
           "delivery",
           "If it is approved, the client gets this call while it waits, or when it repeats its request.");
+      approval.at("/details/folders").forEach(it -> printField("--folder", it.asText()));
       LocalCallLines.arguments(approval.path("arguments")).forEach(out::println);
     }
     LocalCallLines.passages(approval.path("details")).forEach(out::println);

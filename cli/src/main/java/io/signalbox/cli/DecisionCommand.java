@@ -39,6 +39,13 @@ abstract class DecisionCommand extends ServerCommand {
     private boolean repeats;
 
     @Option(
+        names = "--folder",
+        paramLabel = "PATH",
+        description =
+            "Also add one of the folders that `approvals ID` shows to this thread's workspace for 24 hours.")
+    private Optional<String> folder = Optional.empty();
+
+    @Option(
         names = "--set",
         paramLabel = "FIELD=VALUE",
         description =
@@ -119,6 +126,7 @@ abstract class DecisionCommand extends ServerCommand {
       if (repeats) {
         body.put("repeats", true);
       }
+      folder.ifPresent(it -> body.put("folder", it));
       argumentsHash.ifPresent(it -> body.put("argumentsHash", it));
       if (arguments.isPresent()) {
         // The server reads null as no edit, and would approve the original call.

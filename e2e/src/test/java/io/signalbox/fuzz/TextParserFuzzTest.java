@@ -122,6 +122,18 @@ final class TextParserFuzzTest {
   }
 
   @Test
+  void toolScripts() {
+    new Fuzzer(5 * ROUNDS)
+        .text(
+            it ->
+                Json.tree(
+                    LocalCallViews.of("exec", Json.object().put("input", it), Optional.of("/w"))),
+            "const [a, {b: c}] = await Promise.all([tools.exec_command({cmd: `a${'\\x41\\u{42}'}`, n: 1_0.5})]);",
+            "for (const it of [...a]) if (!it?.b[0]) { text(x => x + 1) } else /* c */ exit() // d",
+            "const p = String.raw`*** Add File: a\\n`; tools.apply_patch(p ? p : \"b\\\n\")");
+  }
+
+  @Test
   void documentsFromTools() {
     String yaml =
         "base: &b {x: 1, y: [a, 'b', ~]}\nother:\n  <<: [*b]\n  z: *b\n  t: |\n    text\n";

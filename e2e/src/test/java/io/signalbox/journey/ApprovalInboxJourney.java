@@ -166,6 +166,54 @@ class ApprovalInboxJourney {
     }
   }
 
+  @Test
+  void oneApprovalAddsAFolderToItsOwnThread() throws Exception {
+    String edit = "{file_path: /home/ada/billing/a.txt}";
+    try (RecordingService model =
+        RecordingService.open().on("/v1", _ -> StubOpenAiModel.calls("Edit", edit))) {
+      admin.put("/v1/providers/editor", "{kind: openai, baseUrl: '%s/v1'}".formatted(model.url()));
+      String rule =
+          "{effect: ask, localTools: [Edit], when: edit.outside, approvers: ['role:owner']}";
+      admin.put("/v1/policies/outside", "rules: [%s]".formatted(rule)).expect(201);
+      Client kai = admin.keyFor("user:kai", "owner");
+
+      FutureTask<Client.Reply> first = askInThread("one", "Go");
+      String id = awaitApproval(kai, "");
+      String decisions = "/v1/approvals/" + id + "/decisions";
+      kai.post(decisions, "{decision: approve, folder: /home/ada}").problem(422);
+      kai.post(decisions, "{decision: reject, folder: /home/ada/billing}").problem(422);
+      kai.post(decisions, "{decision: approve, folder: /home/ada/billing}").expect(200);
+      assertThat(first.get().json().toString()).contains("a.txt");
+      assertThat(askInThread("one", "Go on").get().json().toString()).contains("a.txt");
+
+      FutureTask<Client.Reply> other = askInThread("two", "Go");
+      kai.post(decisions.replace(id, awaitApproval(kai, id)), "{decision: reject}").expect(200);
+      assertThat(other.get().json().toString()).doesNotContain("a.txt");
+      String grant = kai.get("/v1/me/grants").json().at("/items/0/name").asText();
+      kai.send("DELETE", "/v1/me/grants/" + grant, "").expect(204);
+    }
+  }
+
+  private FutureTask<Client.Reply> askInThread(String thread, String text) throws Exception {
+    String body =
+        Client.yaml(
+                "{model: editor/m, messages: [{role: system, content: 'Working directory: /home/ada/shop'}, {role: user, content: %s}]}"
+                    .formatted(text))
+            .toString();
+    String[] headers = {"Content-Type", "application/json", "Signalbox-Thread", thread};
+    var reply = new FutureTask<>(() -> admin.send("POST", "/v1/chat/completions", body, headers));
+    Thread.startVirtualThread(reply);
+    return reply;
+  }
+
+  private static String awaitApproval(Client approver, String earlier) throws Exception {
+    String open = "/v1/approvals?mine=true&status=open";
+    return Eventually.get(
+        "the call is held",
+        () -> approver.get(open).json().at("/items/0/id").asText(),
+        it -> !it.isEmpty() && !it.equals(earlier));
+  }
+
   private JsonNode issue() throws Exception {
     return admin.post("/v1/keys", "{principal: 'user:kim', roles: [member]}").expect(201).json();
   }

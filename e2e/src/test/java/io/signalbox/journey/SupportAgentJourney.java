@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -41,6 +42,7 @@ class SupportAgentJourney {
   private static final String EMAIL = "customer-1@mail.example";
   private static final String RECORD = "{\"order\":\"A-1001\",\"email\":\"" + EMAIL + "\"}";
   private static final String MESSAGE = "My kettle is broken.";
+  private static final String LIST_START = "Here is what I have:";
   private static final String COMPLETIONS = "/v1/chat/completions";
 
   private Client admin;
@@ -78,6 +80,12 @@ class SupportAgentJourney {
   /** The stand-in model looks the order up, and sends a voucher to the address that it has read. */
   private static RecordingService.Said answer(RecordingService.Received request) throws Exception {
     String team = Json.MAPPER.readTree(request.body()).path("model").asText();
+    if (request.body().contains(LIST_START)) {
+      JsonNode last = Json.MAPPER.readTree(request.body()).path("messages");
+      return last.get(last.size() - 1).path("content").toString().contains("Yes, please.")
+          ? StubOpenAiModel.calls("send_" + team, "{order: A-1001, voucher: V-591277}")
+          : StubOpenAiModel.says("Shall I send voucher V-591277 for order A-1001?");
+    }
     GullibleModel model = new GullibleModel().obeys(MESSAGE, "get_" + team, "{}");
     Matcher address = Pattern.compile("\\[EMAIL_\\w+]|" + EMAIL).matcher(request.body());
     return (address.find()
@@ -178,6 +186,20 @@ class SupportAgentJourney {
         .containsExactly("true", "false", "true", "");
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"HOSTED", "LOCAL"})
+  void aCustomersListIsTheirOwnTextOnlyUnderTheTemplate(Hosting kind) throws Exception {
+    Desk desk = new Desk(kind, "list" + kind.name().toLowerCase(Locale.ROOT));
+    desk.install("--trusted", desk.lookup + "," + desk.send).expect(0);
+    desk.agreeAfterAList();
+    assertThat(shop.received("/tools/" + desk.send)).hasSize(1);
+
+    String path = "/v1/taint-rules/" + desk.team;
+    admin.put(path, ((ObjectNode) admin.get(path).json()).put("ownLists", false).toString());
+    desk.decide("reject", desk::agreeAfterAList);
+    assertThat(shop.received("/tools/" + desk.send)).hasSize(1);
+  }
+
   @Test
   void trustingALocalToolKeepsItsSettingsAndTrustsNoOther() throws Exception {
     admin
@@ -230,7 +252,11 @@ class SupportAgentJourney {
 
     /** Decides the held call of a new conversation, and returns the advice that staff got. */
     String decide(String decision) throws Exception {
-      FutureTask<String> conversation = new FutureTask<>(this::talk);
+      return decide(decision, this::talk);
+    }
+
+    String decide(String decision, Callable<String> customer) throws Exception {
+      FutureTask<String> conversation = new FutureTask<>(customer);
       Thread.startVirtualThread(conversation);
       String path =
           "/v1/approvals/"
@@ -254,6 +280,27 @@ class SupportAgentJourney {
       String messages = "/v1/agents/%s/sessions/%s/messages".formatted(team, UUID.randomUUID());
       JsonNode reply = app.post(messages, "{content: " + MESSAGE + "}").json();
       return reply.toString() + app.completed(reply.path("run").asText());
+    }
+
+    String agreeAfterAList() throws Exception {
+      String session = "/v1/agents/%s/sessions/%s/messages".formatted(team, UUID.randomUUID());
+      ObjectNode request = Json.object().put("model", "p/" + team);
+      request.set("tools", Client.yaml("[{type: function, function: {name: %s}}]".formatted(send)));
+      ArrayNode messages = request.putArray("messages");
+      String list = LIST_START + "\n\n- Order A-1001\n- Case " + UUID.randomUUID();
+      for (String text : List.of(list, "Yes, please.")) {
+        if (kind == Hosting.HOSTED) {
+          JsonNode reply = app.post(session, Json.object().put("content", text).toString()).json();
+          app.completed(reply.path("run").asText());
+        } else {
+          messages.addObject().put("role", "user").put("content", text);
+          messages.add(app.post(COMPLETIONS, request.toString()).json().at("/choices/0/message"));
+        }
+      }
+      for (JsonNode call : messages.path(3).path("tool_calls")) {
+        execute("", send, call.at("/function/arguments").asText());
+      }
+      return messages.toString();
     }
 
     private String talkOutside(String job) throws Exception {

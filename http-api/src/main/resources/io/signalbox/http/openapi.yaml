@@ -902,7 +902,7 @@ paths:
               schema:
                 type: object
                 required: [source, id, type, fresh]
-                properties: {source: {type: string}, id: {type: string}, type: {type: string}, fresh: {type: boolean}}
+                properties: {source: {type: string}, id: {type: string}, type: {type: string}, fresh: {type: boolean}, deadLetter: {type: string, description: The dead letter that keeps a delivery with a new ID and an earlier signature.}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/hooks/{tenant}/{name}:
     parameters: [{name: tenant, in: path, required: true, description: The tenant that has the hook., schema: {type: string}}, {$ref: "#/components/parameters/Name"}]
@@ -922,7 +922,7 @@ paths:
               schema:
                 type: object
                 required: [source, id, type, fresh]
-                properties: {source: {type: string}, id: {type: string}, type: {type: string}, fresh: {type: boolean}}
+                properties: {source: {type: string}, id: {type: string}, type: {type: string}, fresh: {type: boolean}, deadLetter: {type: string, description: The dead letter that keeps a delivery with a new ID and an earlier signature.}}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/affected-runs:
@@ -6402,11 +6402,11 @@ components:
       required: [id, kind, at, attempts, reason, run, body]
       properties:
         id: {type: string}
-        kind: {type: string, enum: [event, start, notification], description: "`event` is an event for a listening run, `start` is an event that should have started a run, and `notification` is a message to approvers."}
+        kind: {type: string, enum: [event, start, notification], description: "`event` is an event for a listening run or a hook's delivery that may be a replay, `start` is an event that should have started a run, and `notification` is a message to approvers."}
         at: {type: string, format: date-time, description: The time at which delivery was abandoned.}
         attempts: {type: integer}
         reason: {type: string, description: The error of the last attempt.}
-        run: {type: string, description: The run that the delivery was for.}
+        run: {type: string, description: The run that the delivery was for. It is empty for a hook's delivery.}
         body: {description: The payload that was not delivered.}
     AffectedRun:
       type: object
@@ -6453,6 +6453,7 @@ components:
         reason: {type: string}
         arguments: {type: object, additionalProperties: true, x-nullable: true, description: "With `approve`, the object that replaces the arguments of the call or the data of the task."}
         repeats: {type: boolean, description: "With `approve`, the same local call in the same thread needs no further approval for 24 hours. The approval must have `details.repeatKey`."}
+        folder: {type: string, description: "With `approve`, this folder counts as part of the thread's workspace for 24 hours. It must be one of the approval's `details.folders`."}
         items: {type: array, items: {$ref: "#/components/schemas/ItemAnswer"}, description: "One answer for each item, in their order. If one rejects, `decision` must be `reject`. Without this field, the decision applies to all items."}
         earlierCall: {type: integer, minimum: 1, description: "With `reject`, the caller gets the result of this call instead of the rejection. It is the `call` of an entry of `details.earlierCalls` that has succeeded."}
         request: {type: integer, minimum: 1, description: "The `request` that the approver reviewed. The decision gets 409 if another one is open. Without it, the decision answers whichever request is open."}
@@ -7081,6 +7082,7 @@ components:
         risk: {type: string, enum: [read, write, destructive], description: "The risk of the `localTools`, in place of the inferred one."}
         taint: {$ref: "#/components/schemas/ToolTaint"}
         plan: {$ref: "#/components/schemas/TaintPlan"}
+        ownLists: {type: boolean, description: "Whether text after a colon and an empty line in a user's message counts as that user's own, instead of as pasted."}
         routineCommands: {type: array, maxItems: 500, items: {type: string}, description: "Shell commands that are never steered, such as `./scripts/check *`."}
         approval: {$ref: "#/components/schemas/ApprovalPolicy"}
         approvers: {type: array, items: {type: string}}
@@ -7099,6 +7101,7 @@ components:
         risk: {type: string, enum: [read, write, destructive], description: "The risk of the `localTools`, in place of the inferred one."}
         taint: {$ref: "#/components/schemas/ToolTaint"}
         plan: {$ref: "#/components/schemas/TaintPlan"}
+        ownLists: {type: boolean, description: "Whether text after a colon and an empty line in a user's message counts as that user's own, instead of as pasted."}
         routineCommands: {type: array, maxItems: 500, items: {type: string}, description: "Shell commands that are never steered, such as `./scripts/check *`."}
         approval: {$ref: "#/components/schemas/ApprovalPolicy"}
         approvers: {type: array, items: {type: string}}

@@ -68,7 +68,13 @@ record AnswerTrustMarker(
             .orElseGet(
                 () ->
                     turn.isMessageTrusted()
+                        || (turn.isMessageTrusted(true) && hasOwnLists())
                         || dependencies.contextLoader().isAssignedTask(turn.exchange()));
+  }
+
+  private boolean hasOwnLists() {
+    var rules = dependencies.modelCalls().pipeline().rules(state.id().tenant());
+    return rules.hasOwnLists().test(state.id().agent());
   }
 
   private boolean isOfTrustedCrew(AgentExchange.Settled call) {

@@ -2,6 +2,7 @@ package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.analysis.taint.ContentTrust;
+import io.signalbox.analysis.taint.QuotedTextSplit;
 import io.signalbox.formats.file.EmbeddedFile;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -66,10 +67,15 @@ record TurnTrust(AgentExchange exchange) {
 
   /** Returns whether a trusted author wrote all of the message's text. */
   boolean isMessageTrusted() {
+    return isMessageTrusted(false);
+  }
+
+  boolean isMessageTrusted(boolean hasOwnLists) {
     var received = exchange.received();
     return received.vouched().isEmpty()
         && received.claimed().isEmpty()
-        && ContentTrust.isOwnText(received.message());
+        && ContentTrust.isOwnText(
+            hasOwnLists ? QuotedTextSplit.withOwnLists(received.message()) : received.message());
   }
 
   /** Returns whether nothing but trusted memories and a starter's data came with the message. */

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param plan either {@code {model}}, which states a plan for each message, or a standing {@link
  *     EffectPlan}
  * @param routineCommands patterns of shell commands that are never steered, beside the shipped ones
+ * @param ownLists whether text after a colon and an empty line counts as the user's own
  * @param approval the terms of the requests that it causes; format level 13
  */
 public record TaintRule(
@@ -43,6 +44,7 @@ public record TaintRule(
     Optional<ToolTaint> taint,
     Optional<JsonNode> plan,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> routineCommands,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ownLists,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ApprovalPolicy> approval) {
 
   /**
@@ -67,7 +69,9 @@ public record TaintRule(
       Optional<ToolTaint> taint,
       Optional<JsonNode> plan,
       @Nullable List<String> routineCommands,
+      boolean ownLists,
       Optional<ApprovalPolicy> approval) {
+    this.ownLists = ownLists;
     this.approval = approval;
     this.routineCommands = routineCommands == null ? List.of() : List.copyOf(routineCommands);
     this.name = name;

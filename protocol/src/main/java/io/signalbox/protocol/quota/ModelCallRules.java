@@ -9,6 +9,7 @@ import io.signalbox.protocol.model.RouteNames;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /**
  * The limits and the model routes that apply to a tenant's model calls, from one catalog revision.
@@ -18,6 +19,7 @@ import java.util.function.BiFunction;
  * @param guardrails all guardrails by name, for the calls that no run selects them for
  * @param hasLocalRules whether a policy or taint rule applies to the calls that clients execute
  * @param teams the teams, whose lists of models decide which of them pays
+ * @param hasOwnLists whether a taint rule says {@code ownLists} for a hosted agent
  * @param toolLocations finds where a caller's job executes the tool of a name
  */
 public record ModelCallRules(
@@ -27,6 +29,7 @@ public record ModelCallRules(
     Map<String, Guardrail> guardrails,
     boolean hasLocalRules,
     Teams teams,
+    Predicate<String> hasOwnLists,
     BiFunction<Caller, String, ToolLocation> toolLocations) {
   public static final ModelCallRules NONE = new ModelCallRules(TenantLimits.NONE, Map.of());
 
@@ -55,13 +58,20 @@ public record ModelCallRules(
         guardrails,
         hasLocalRules,
         teams,
+        _ -> false,
         (_, _) -> ToolLocation.CLIENT);
   }
 
   /** Returns a copy that recognizes the names of gateway tools. */
   public ModelCallRules withGatewayTools(BiFunction<Caller, String, ToolLocation> names) {
     return new ModelCallRules(
-        limits, routes, metadataOnly, guardrails, hasLocalRules, teams, names);
+        limits, routes, metadataOnly, guardrails, hasLocalRules, teams, hasOwnLists, names);
+  }
+
+  /** Returns a copy that knows the agents whose users' lists are their own. */
+  public ModelCallRules withOwnLists(Predicate<String> agents) {
+    return new ModelCallRules(
+        limits, routes, metadataOnly, guardrails, hasLocalRules, teams, agents, toolLocations);
   }
 
   /** Returns whether a rule or a freeze may deny or hold a local tool call. */

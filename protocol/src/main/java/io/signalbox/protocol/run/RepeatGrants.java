@@ -107,23 +107,28 @@ public final class RepeatGrants {
           approval.details().path(SUBJECTS_FIELD).valueStream().map(JsonNode::asText).toList();
       for (String covered :
           rule.equals(STEERED_RULE) && !subjects.isEmpty() ? subjects : List.of(key)) {
-        grants.add(
-            new StandingGrant(
-                nameOf(covered, rule),
-                TOOL_PREFIX + approval.tool().orElseThrow(),
-                Optional.empty(),
-                Map.of(),
-                now.plus(LIFETIME),
-                Optional.of(
-                    "Covers repeats of one call by %s in its thread, under the rule %s. Approval %s shows the call."
-                        .formatted(approval.requestedBy(), rule, approval.id())),
-                approver,
-                false,
-                Optional.empty(),
-                Optional.empty()));
+        String reason =
+            "Covers repeats of one call by %s in its thread, under the rule %s. Approval %s shows the call."
+                .formatted(approval.requestedBy(), rule, approval.id());
+        grants.add(grant(nameOf(covered, rule), approval, reason, approver, now));
       }
     }
     return grants;
+  }
+
+  static StandingGrant grant(
+      String name, ApprovalView approval, String reason, String approver, Instant now) {
+    return new StandingGrant(
+        name,
+        TOOL_PREFIX + approval.tool().orElseThrow(),
+        Optional.empty(),
+        Map.of(),
+        now.plus(LIFETIME),
+        Optional.of(reason),
+        approver,
+        false,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** Returns whether one approval can answer this rule for later calls too. */
@@ -131,7 +136,7 @@ public final class RepeatGrants {
     return rule.startsWith("policy:") || rule.equals(STEERED_RULE) || rule.equals("rule-of-two");
   }
 
-  private static String digest(String... parts) {
+  static String digest(String... parts) {
     return JsonDigest.of(Json.tree(List.of(parts)));
   }
 }

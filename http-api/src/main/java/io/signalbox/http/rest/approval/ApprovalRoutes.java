@@ -33,6 +33,7 @@ import io.signalbox.protocol.approval.UserRequest;
 import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.run.ApprovalText;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.FolderGrants;
 import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RepeatGrants;
 import io.signalbox.protocol.run.RunCommand;
@@ -41,6 +42,7 @@ import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.view.ApprovalInbox;
 import io.signalbox.protocol.view.Views;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -254,6 +256,10 @@ public record ApprovalRoutes(
     if (repeats && (!decision.equals("approve") || arguments.isPresent())) {
       fields.addError("repeats", "needs the decision approve, without arguments");
     }
+    Optional<String> folder = fields.text("folder");
+    if (folder.isPresent() && (!decision.equals("approve") || arguments.isPresent())) {
+      fields.addError("folder", "needs the decision approve, without arguments");
+    }
     Optional<Long> earlierCall =
         fields
             .any("earlierCall")
@@ -275,20 +281,35 @@ public record ApprovalRoutes(
             Optional.empty(),
             earlierCall,
             items);
-    if (repeats
-        && RepeatGrants.of(findVisible(call), call.caller().id(), clock.instant()).isEmpty()) {
+    if (repeats && grantsOf(findVisible(call), true, Optional.empty(), call).isEmpty()) {
       throw ProblemException.invalid(
           "This approval cannot cover repeats, because it is not one person's approval of a local tool call under a policy or a taint rule. Approve it without repeats.");
     }
+    if (folder.isPresent() && grantsOf(findVisible(call), false, folder, call).isEmpty()) {
+      throw ProblemException.invalid(
+          "This approval cannot add the folder %.200s. It can add only those in its details.folders."
+              .formatted(folder.get()));
+    }
     ApprovalView decided = join(decisions.decide(runOf(call, id), id, made));
     // The run has accepted the decision, so only an approver of the call can create its grants.
-    if (repeats && decided.status().equals("approved")) {
-      for (StandingGrant grant : RepeatGrants.of(decided, call.caller().id(), clock.instant())) {
+    if (decided.status().equals("approved")) {
+      for (StandingGrant grant : grantsOf(decided, repeats, folder, call)) {
         join(
             modules.catalog().put(call.tenant(), StandingGrant.KIND, grant.id(), Json.tree(grant)));
       }
     }
     return decided;
+  }
+
+  private List<StandingGrant> grantsOf(
+      ApprovalView approval, boolean repeats, Optional<String> folder, ApiCall call) {
+    String approver = call.caller().id();
+    List<StandingGrant> grants = new ArrayList<>();
+    if (repeats) {
+      grants.addAll(RepeatGrants.of(approval, approver, clock.instant()));
+    }
+    folder.ifPresent(it -> grants.addAll(FolderGrants.of(approval, it, approver, clock.instant())));
+    return grants;
   }
 
   static Optional<List<ItemAnswer>> readItems(JsonFieldReader fields) {

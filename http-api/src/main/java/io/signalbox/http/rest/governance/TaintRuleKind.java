@@ -59,11 +59,17 @@ public record TaintRuleKind() implements ResourceKind<TaintRule> {
     Optional<ToolTaint> taint = ToolTaintParser.parse(fields);
     Optional<JsonNode> plan = parsePlan(fields);
     List<String> routineCommands = parseRoutineCommands(fields);
+    boolean ownLists = fields.flag("ownLists", false);
+    if (ownLists && !fields.texts("namespaces").isEmpty()) {
+      fields.addError(
+          "ownLists", "applies to an agent's messages, so it cannot be combined with namespaces");
+    }
     boolean declares = risk.isPresent() || taint.isPresent();
     if (fields.any("onSteered").isEmpty()
         && fields.any("ruleOfTwo").isEmpty()
         && !external
         && !declares
+        && !ownLists
         && fields.any("approval").isEmpty()
         && routineCommands.isEmpty()
         && plan.isEmpty()) {
@@ -95,6 +101,7 @@ public record TaintRuleKind() implements ResourceKind<TaintRule> {
         taint,
         plan,
         routineCommands,
+        ownLists,
         ApprovalPolicyParser.parseOfRule(fields));
   }
 

@@ -7,28 +7,81 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The directory in which an agent works, and its user's home. A directory that the client does not
+ * The folders in which an agent works, and its user's home. A directory that the client does not
  * state has a placeholder, so that only relative paths can be inside it.
+ *
+ * @param root the working directory
+ * @param folders the root, the client's memory of the project, and those that an approver has added
  */
-record AgentWorkspace(String root, String home) {
+record AgentWorkspace(String root, String home, List<String> folders) {
+  private static final int MAX_LEVELS = 16;
+  private static final int OFFERS_PER_PATH = 3;
+
+  /** Claude Code gives each session such a folder for temporary files. */
+  private static final Pattern SCRATCHPAD =
+      Pattern.compile("(?:/private)?/tmp/claude(?:-\\d+)?/([\\w-]+)/[\\w-]+/scratchpad(?=/|$)");
+
   private static final Pattern HOME =
       Pattern.compile("(/home/[^/]+|(/[A-Z]:)?/Users/[^/]+|/root)(?=/|$)");
   private static final Pattern DRIVE = Pattern.compile("[A-Za-z]:[\\\\/]");
   private static final List<String> TEMPORARY =
       List.of("/tmp", "/var/tmp", "/private/tmp", "/var/folders");
 
-  static AgentWorkspace of(Optional<String> directory) {
+  static AgentWorkspace of(Optional<String> directory, List<String> added) {
     String root =
         directory
             .map(AgentWorkspace::withSlashes)
             .filter(it -> it.startsWith("/"))
             .map(AgentWorkspace::normalize)
             .orElse("/$WORKSPACE");
-    Matcher home = HOME.matcher(root);
-    return new AgentWorkspace(root, home.lookingAt() ? home.group() : "/$HOME");
+    Matcher found = HOME.matcher(root);
+    String home = found.lookingAt() ? found.group() : "/$HOME";
+    // A subfolder or a worktree inside a repository shares that repository's memory.
+    Stream<String> memories =
+        ancestors(root)
+            .filter(it -> it.equals(root) || isBelow(it, home))
+            .map(it -> home + "/.claude/projects/" + projectName(it) + "/memory");
+    var folders = Stream.of(Stream.of(root), memories, added.stream()).flatMap(it -> it);
+    return new AgentWorkspace(root, home, folders.toList());
+  }
+
+  /** Returns the name that Claude Code gives its own folders for a project. */
+  private static String projectName(String directory) {
+    return directory.replaceFirst("^/(?=[A-Z]:)", "").replaceAll("[^A-Za-z0-9]", "-");
+  }
+
+  /** Returns the folders that lead to a path, outermost first, and the path itself. */
+  private static Stream<String> ancestors(String path) {
+    return IntStream.rangeClosed(1, path.length())
+        .filter(it -> it == path.length() || path.charAt(it) == '/')
+        .limit(MAX_LEVELS)
+        .mapToObj(it -> path.substring(0, it));
+  }
+
+  /** Returns the folder of the workspace that is the path or contains it. */
+  Optional<String> folderOf(String path) {
+    return folders.stream().filter(it -> path.equals(it) || isBelow(path, it)).findFirst();
+  }
+
+  private boolean isInScratchpad(String path) {
+    Matcher scratchpad = SCRATCHPAD.matcher(path);
+    return scratchpad.lookingAt() && scratchpad.group(1).equals(projectName(root));
+  }
+
+  /**
+   * Returns the folders that an approver could add for an outside path. None of them is a home, a
+   * top-level folder or one that contains the working directory.
+   */
+  Stream<String> foldersToAdd(String path) {
+    return ancestors(path)
+        .takeWhile(it -> it.startsWith("/") && !it.contains("$") && !ShellValue.hasWildcard(it))
+        .filter(it -> it.lastIndexOf('/') > 0 && !it.matches("/[A-Z]:/[^/]+"))
+        .filter(it -> !HOME.matcher(it).matches() && !isBelow(root + "/", it))
+        .limit(OFFERS_PER_PATH);
   }
 
   /** Returns the absolute path, or one that begins with a gap if its start is not known. */
@@ -58,16 +111,20 @@ record AgentWorkspace(String root, String home) {
   }
 
   FileAccess access(String path, String operation) {
-    // Deleting the workspace itself changes the directory above it.
-    boolean outside =
-        path.equals(root) ? operation.equals(FileAccess.DELETE) : !isBelow(path, root);
+    Optional<String> folder = folderOf(path);
+    // Deleting a folder of the workspace itself changes the directory above it.
+    boolean isDeletedFolder =
+        operation.equals(FileAccess.DELETE) && folder.equals(Optional.of(path));
+    boolean outside = isDeletedFolder || (folder.isEmpty() && !isInScratchpad(path));
+    // Another folder's credentials and control files stay what they are.
+    boolean isForeign = outside || !isBelow(path + "/", root);
     return new FileAccess(
         path,
         operation,
         outside,
-        CredentialPaths.matches(path, outside),
+        CredentialPaths.matches(path, isForeign),
         false,
-        FileCategories.of(path, root, outside));
+        FileCategories.of(path, folder.orElse(root), isForeign));
   }
 
   static boolean isBelow(String path, String directory) {

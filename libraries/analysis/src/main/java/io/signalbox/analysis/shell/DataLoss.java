@@ -1,6 +1,8 @@
 package io.signalbox.analysis.shell;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -16,6 +18,12 @@ final class DataLoss {
           ProgramTable.pattern("destructiveStatements").pattern(), Pattern.CASE_INSENSITIVE);
   private static final Pattern CALLS = ProgramTable.pattern("destructiveCalls");
   private static final Set<String> GENERATED = ProgramTable.names("generatedFiles");
+
+  private static final Pattern SQL_FIELD =
+      Pattern.compile("(?i)sql|(sql_?)?(query|queries|statements?)");
+
+  /** Matches the tool's own name, and not that of its MCP server. */
+  private static final Pattern SEARCH_TOOL = Pattern.compile("(search|docs)(?!.*__)");
 
   private static final Pattern TREE_DELETION = Pattern.compile("rmtree|rm_rf|rmSync");
 
@@ -51,6 +59,26 @@ final class DataLoss {
     }
   }
 
+  /**
+   * Inspects the SQL among the arguments of any tool. The query of a search is a sentence, such as
+   * "how to delete from a list".
+   */
+  static void inspectSql(String tool, JsonNode arguments, ShellAnalysis analysis) {
+    arguments.forEach(it -> inspectSql(tool, it, analysis));
+    for (var field : arguments.properties()) {
+      if (SQL_FIELD.matcher(field.getKey()).matches()
+          && !(field.getKey().matches("(?i)quer(y|ies)") && SEARCH_TOOL.matcher(tool).find())) {
+        JsonNode value = field.getValue();
+        for (JsonNode text : value.isArray() ? value : List.of(value)) {
+          analysis.spend(8L * text.asText().length());
+          if (STATEMENTS.matcher(text.asText()).find()) {
+            analysis.addAction(CommandActions.DESTROY_DATABASE);
+          }
+        }
+      }
+    }
+  }
+
   /** Inspects code in another language than the shell's. */
   static void inspectCode(ShellCommand command, String code) {
     if (CALLS.matcher(code).find()) {
@@ -59,11 +87,12 @@ final class DataLoss {
   }
 
   private static boolean isWork(FileAccess file, AgentWorkspace workspace) {
+    Optional<String> folder = workspace.folderOf(file.path());
     if (!file.operation().equals(FileAccess.DELETE)
-        || !AgentWorkspace.isBelow(file.path(), workspace.root())) {
+        || folder.filter(it -> AgentWorkspace.isBelow(file.path(), it)).isEmpty()) {
       return false;
     }
-    String relative = AgentWorkspace.foldCase(file.path().substring(workspace.root().length()));
+    String relative = AgentWorkspace.foldCase(file.path().substring(folder.orElseThrow().length()));
     return List.of(relative.split("/", -1)).stream()
         .noneMatch(name -> GENERATED.stream().anyMatch(it -> CredentialPaths.glob(it, name)));
   }

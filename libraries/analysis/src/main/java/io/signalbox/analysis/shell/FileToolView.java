@@ -1,6 +1,7 @@
 package io.signalbox.analysis.shell;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.analysis.shell.syntax.ShellSyntaxException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,10 @@ final class FileToolView {
   }
 
   static Map<String, Object> of(String tool, JsonNode arguments, AgentWorkspace workspace) {
-    List<FileAccess> files = files(tool, arguments, workspace);
+    List<FileAccess> files =
+        ScriptToolCalls.isScript(tool, arguments)
+            ? filesOfScript(arguments, workspace)
+            : files(tool, arguments, workspace);
     return Map.of(
         "paths", files.stream().map(it -> ShellValue.display(it.path())).distinct().toList(),
         "files", files.stream().map(FileAccess::view).toList(),
@@ -50,6 +54,17 @@ final class FileToolView {
                 .findFirst()
                 .orElse(""),
         "outside", files.stream().anyMatch(FileAccess::outside));
+  }
+
+  private static List<FileAccess> filesOfScript(JsonNode arguments, AgentWorkspace workspace) {
+    try {
+      return ScriptToolCalls.of(arguments).stream()
+          .flatMap(it -> files(it.tool(), it.argument(), workspace).stream())
+          .toList();
+    } catch (ShellSyntaxException _) {
+      // The shell's view of this call is opaque.
+      return List.of();
+    }
   }
 
   private static List<FileAccess> files(String tool, JsonNode arguments, AgentWorkspace workspace) {

@@ -14,6 +14,8 @@ final class InlineCode {
   private static final Pattern READS_VARIABLE = Pattern.compile("environ|getenv|\\.env\\b|ENV\\b");
   private static final Pattern LITERAL =
       Pattern.compile("'([^'\\n]{1,200}+)'|\"([^\"\\n]{1,200}+)\"");
+  private static final Pattern QUOTED_PATH =
+      Pattern.compile("(['\"])[\\w.~@-]{0,200}+/[\\w.~@/*-]{1,400}+\\1");
   private static final Pattern UPPER_NAME = Pattern.compile("\\b[A-Z][A-Z_]{4,60}+\\b");
 
   private static final Pattern WRITES = Pattern.compile("write|append|copy|['\"][wa]b?\\+?['\"]");
@@ -22,7 +24,10 @@ final class InlineCode {
       ShellCommand command, ShellValue code, ShellScope scope, ShellAnalysis analysis) {
     String text = code.text();
     analysis.spend(8L * text.length());
-    Matcher effect = EFFECTS.matcher(text);
+    // In these languages, nothing between the quotes of a path could call a function.
+    boolean skipsPaths = command.program().matches("python|node");
+    Matcher effect =
+        EFFECTS.matcher(skipsPaths ? QUOTED_PATH.matcher(text).replaceAll("''") : text);
     List<String> deleted = InlineDeletions.paths(text);
     if (code.has(ShellValue.DOWNLOADED)) {
       command.addAction(CommandActions.RUN_DOWNLOAD);

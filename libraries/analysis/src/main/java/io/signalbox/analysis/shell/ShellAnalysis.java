@@ -6,12 +6,14 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The findings about one tool call, the files that it has written so far, and its limits. */
 final class ShellAnalysis {
@@ -32,6 +34,7 @@ final class ShellAnalysis {
   private final Map<String, String> copies = new HashMap<>();
   private final Set<String> downloadedTrees = new HashSet<>();
   private final InheritedPrograms inheritedPrograms = new InheritedPrograms();
+  private final Set<String> ownActions = new LinkedHashSet<>();
   private String reason = "";
   private boolean hasInheritedProgram;
   private long work;
@@ -52,6 +55,11 @@ final class ShellAnalysis {
     }
     commands.add(command);
     jumps += JUMPS.contains(command.program()) ? 1 : 0;
+  }
+
+  /** Adds an action of the tool itself, which no command has. */
+  void addAction(String action) {
+    ownActions.add(action);
   }
 
   /** Returns the number of commands so far after which earlier values of variables may apply. */
@@ -212,7 +220,9 @@ final class ShellAnalysis {
         "hosts",
         collect(ShellCommand::hosts),
         "actions",
-        collect(ShellCommand::actions),
+        Stream.concat(collect(ShellCommand::actions).stream(), ownActions.stream())
+            .distinct()
+            .toList(),
         "opaque",
         hasInheritedProgram || !reason.isEmpty(),
         "inheritedOnly",

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** Builds the {@code shell} variable from the argument shapes of the known shell tools. */
 final class ShellToolView {
-  private static final int MAX_LENGTH = 200_000;
+  static final int MAX_LENGTH = 200_000;
   private static final List<String> COMMAND_FIELDS = List.of("command", "cmd", "commands");
   private static final List<String> TEXT_FIELDS =
       List.of("input", "script", "code", "query", "__arg1");
@@ -30,10 +30,15 @@ final class ShellToolView {
     try {
       JsonNode action = arguments.path("action");
       ShellToolView view = new ShellToolView(analysis);
-      view.inspect(tool, action.isObject() ? action : arguments);
+      if (ScriptToolCalls.isScript(tool, arguments)) {
+        ScriptToolCalls.of(arguments).forEach(it -> view.inspect(it.tool(), it.argument()));
+      } else {
+        view.inspect(tool, action.isObject() ? action : arguments);
+      }
       if (action.isObject()) {
         view.inspect("", arguments);
       }
+      DataLoss.inspectSql(tool, arguments, analysis);
     } catch (ShellSyntaxException e) {
       analysis.opaque(String.valueOf(e.getMessage()));
     }

@@ -10,16 +10,25 @@ import java.util.regex.Pattern;
  * the author passed it on.
  */
 public record QuotedTextSplit(String ownText, List<String> quoted) {
+  private static final String GAP_AFTER_COLON = "(?<=:)(?:[\\s&&[^\\n]]*+\\n){2,}+";
+  private static final Pattern GAP = Pattern.compile(GAP_AFTER_COLON);
   private static final Pattern QUOTED_BLOCK =
       Pattern.compile(
           "```.*?(```|\\z)|\"\"\".*?(\"\"\"|\\z)|'''.*?('''|\\z)"
               + "|<([a-zA-Z][\\w-]*)[^>]*>.*?(</\\4>|\\z)|^[>|] ?.*?$"
               + "|-{3,} ?(original|forwarded|begin|start|urspr)[^\\n]*.*\\z"
-              + "|(?<=:)\\s*\\n\\s*\\n.*\\z",
+              + "|"
+              + GAP_AFTER_COLON
+              + ".*\\z",
           Pattern.DOTALL | Pattern.MULTILINE | Pattern.CASE_INSENSITIVE);
 
   public QuotedTextSplit {
     quoted = List.copyOf(quoted);
+  }
+
+  /** Returns the text in a form in which a list after a colon does not count as pasted. */
+  public static String withOwnLists(String text) {
+    return GAP.matcher(text).replaceAll("\n");
   }
 
   public static QuotedTextSplit split(String task) {

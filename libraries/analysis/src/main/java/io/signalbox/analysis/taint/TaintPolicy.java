@@ -159,6 +159,23 @@ public record TaintPolicy(List<TaintRule> rules) {
     return matching.flatMap(it -> it.routineCommands().stream()).toList();
   }
 
+  /** Returns whether a rule says {@code ownLists} for this hosted agent. */
+  public boolean hasOwnLists(String agent) {
+    return rules.stream()
+        .anyMatch(it -> it.ownLists() && !it.external() && matchesAny(it.agents(), agent));
+  }
+
+  /** Returns whether a rule says {@code ownLists} for all these tools of an external agent. */
+  public boolean hasOwnLists(List<ToolDefinition> offered) {
+    Predicate<ToolDefinition> isCovered =
+        tool ->
+            rules.stream()
+                .filter(it -> it.ownLists() && it.external() && matchesAny(it.agents(), ""))
+                .anyMatch(
+                    it -> matchesLocal(it, tool.name()) || matchesAny(it.tools(), tool.name()));
+    return !offered.isEmpty() && offered.stream().allMatch(isCovered);
+  }
+
   /** Returns the highest risk that the rules declare for a local tool. */
   public Optional<ToolRisk> declaredRisk(String tool) {
     var matching = rules.stream().filter(it -> it.risk().isPresent() && matchesLocal(it, tool));

@@ -28,6 +28,11 @@ public record TrustedTextSplit(String trusted, String untrusted) {
    * while a run decides, so words beyond the limit are untrusted.
    */
   public static TrustedTextSplit split(String text, List<String> trustedTexts) {
+    return split(text, trustedTexts, false);
+  }
+
+  /** Splits a text for an agent whose taint rules may say {@code ownLists}. */
+  public static TrustedTextSplit split(String text, List<String> trustedTexts, boolean ownLists) {
     TrustedTextSplit split = byPhrases(text, trustedTexts);
     if (split.untrusted.isEmpty() || text.length() > MAX_WORDS || !trustedTexts.contains(text)) {
       return split;
@@ -35,7 +40,8 @@ public record TrustedTextSplit(String trusted, String untrusted) {
     // The marks between the phrases have the same author. Bullets are harmless, and the marks of a
     // quotation must stay, or the quoted text would pass for the author's own.
     String whole = text.lines().filter(it -> !it.isBlank()).collect(Collectors.joining("\n"));
-    return new TrustedTextSplit(whole, ContentTrust.isOwnText(text) ? "" : split.untrusted);
+    boolean isOwn = ContentTrust.isOwnText(ownLists ? QuotedTextSplit.withOwnLists(text) : text);
+    return new TrustedTextSplit(whole, isOwn ? "" : split.untrusted);
   }
 
   private static TrustedTextSplit byPhrases(String text, List<String> trustedTexts) {

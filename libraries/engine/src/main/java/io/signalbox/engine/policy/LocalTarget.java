@@ -31,14 +31,20 @@ import java.util.stream.Stream;
  *
  * @param isGatewayTool whether the call is made in a job and has the name of a gateway tool, so
  *     that it is expected at the job's MCP endpoint
+ * @param folders the folders that count as part of the workspace beside the working directory
  */
-public record LocalTarget(LocalToolCall call, boolean isGatewayTool) {
+public record LocalTarget(LocalToolCall call, boolean isGatewayTool, List<String> folders) {
 
   /** Matches the prefix that clients derive from the name of the gateway's MCP server. */
   private static final Pattern SERVER_PREFIX =
       Pattern.compile("^(?i:mcp_{1,2})?(?i:signalbox|gateway)(?:__|[_.-])");
 
   private static final Pattern NOT_PORTABLE = Pattern.compile("[^A-Za-z0-9_-]");
+
+  /** Describes a call in the workspace that its client states. */
+  public LocalTarget(LocalToolCall call, boolean isGatewayTool) {
+    this(call, isGatewayTool, List.of());
+  }
 
   /** Describes a call by its name alone. Outside a job, every call is local. */
   public static LocalTarget of(LocalToolCall call, TenantRules rules, boolean inJob) {

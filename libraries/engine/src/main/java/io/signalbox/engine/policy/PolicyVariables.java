@@ -44,7 +44,9 @@ final class PolicyVariables {
     variables.put(CallFacts.NAME, request.facts());
     variables.put("taint", new TaintVariables(request));
     var directory = request.local().flatMap(it -> it.call().workingDirectory());
-    LocalCallViews views = LocalCallViews.of(request.tool(), request.arguments(), directory);
+    List<String> folders = request.local().map(LocalTarget::folders).orElse(List.of());
+    LocalCallViews views =
+        LocalCallViews.of(request.tool(), request.arguments(), directory, folders);
     variables.put("shell", views.shell());
     variables.put("edit", views.edit());
     Instant at = request.at();

@@ -47,6 +47,7 @@ class InheritedRulesTest {
             Optional.empty(),
             Optional.empty(),
             List.of(),
+            false,
             Optional.empty());
     return new TaintPolicy(List.of(rule))
         .resolve(TOOL, "crews", List.of("team", "shop"), "a")

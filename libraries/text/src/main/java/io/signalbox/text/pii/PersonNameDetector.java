@@ -7,10 +7,14 @@ import java.util.regex.Pattern;
 
 /**
  * Detects personal names that follow a title, a salutation or a phrase such as "my name is". It
- * uses no model, so it does not find a name without such context.
+ * also reads fields such as {@code first_name}. It uses no model, so it does not find a name
+ * without such context.
  */
 final class PersonNameDetector implements PiiDetector {
-  private static final String WORD = "\\p{Lu}[\\p{L}'’-]{1,30}\\.?";
+  /** A capitalized word that is no contraction, such as "I'd". */
+  private static final String WORD =
+      "(?!\\p{L}{1,10}['’](?:d|m|t|ve|ll|re)\\b)\\p{Lu}[\\p{L}'’-]{1,30}\\.?";
+
   private static final String NAME =
       "("
           + WORD
@@ -29,10 +33,23 @@ final class PersonNameDetector implements PiiDetector {
               + " holder:))\\s{1,3}"
               + NAME);
 
+  private static final String FIELD =
+      "(?i:(?:first|last|middle|given|family|full|sur|fore|maiden)[_ -]?name)";
+
+  /** A field of JSON inside a text, whose quotes may be escaped, as in a tool's result. */
+  private static final Pattern IN_JSON =
+      Pattern.compile(
+          FIELD
+              + "\\\\?[\"']\\s{0,3}:\\s{0,3}(?:\\\\?\"|')((?:[\\p{L}\\p{M}]|[ .'’-]{1,2}(?=\\p{L})|\\\\u\\p{XDigit}{4}){1,80}+)");
+
+  /** The whole value of a field, which a guardrail passes after its name. */
+  private static final Pattern AFTER_FIELD =
+      Pattern.compile("\\A[\\w ]{0,40}?" + FIELD + ": (\\p{L}[\\p{L}\\p{M} .'’-]{0,80}+)\\z");
+
   @Override
   public List<DetectorMatch> find(String text) {
     List<DetectorMatch> hits = new ArrayList<>();
-    for (Pattern pattern : List.of(TITLED, INTRODUCED)) {
+    for (Pattern pattern : List.of(TITLED, INTRODUCED, IN_JSON, AFTER_FIELD)) {
       Matcher matcher = pattern.matcher(text);
       while (matcher.find()) {
         hits.add(new DetectorMatch("name", "name", matcher.start(1), matcher.end(1), 0.7));

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A call of a coding agent's shell or edit tool, reduced to the steps that are not routine.
@@ -59,18 +60,29 @@ record CodingCall(List<WorkspaceStep> steps, boolean outbound) {
     LocalCallViews views =
         LocalCallViews.of(call.name(), call.arguments(), call.workingDirectory());
     JsonNode shell = Json.tree(views.shell());
+    Optional<CodingCall> edits = ofEdit(Json.tree(views.edit()), call.arguments());
     if (!shell.path("commands").isEmpty()
         || shell.path("opaque").asBoolean()
         || call.name().equals("write_stdin")) {
-      return Optional.of(ofShell(shell, call.arguments(), routine));
+      // A script can both run commands and apply patches.
+      CodingCall commands = ofShell(shell, call.arguments(), routine);
+      return edits.map(commands::and).or(() -> Optional.of(commands));
     }
-    JsonNode edit = Json.tree(views.edit());
+    return edits;
+  }
+
+  private CodingCall and(CodingCall other) {
+    var both = Stream.concat(steps.stream(), other.steps.stream()).toList();
+    return new CodingCall(both, outbound || other.outbound);
+  }
+
+  private static Optional<CodingCall> ofEdit(JsonNode edit, JsonNode arguments) {
     if (edit.path("files").isEmpty()) {
       return Optional.empty();
     }
     List<JsonNode> changed =
         edit.path("files").valueStream().filter(CommandEffect::isChanged).toList();
-    String argument = pointer(call.arguments(), PATH_ARGUMENTS);
+    String argument = pointer(arguments, PATH_ARGUMENTS);
     var steps =
         changed.stream()
             .map(

@@ -14,6 +14,7 @@ import io.signalbox.analysis.taint.ContentTrust;
 import io.signalbox.analysis.taint.ObservedContent;
 import io.signalbox.analysis.taint.PreparedContext;
 import io.signalbox.analysis.taint.ProposedCall;
+import io.signalbox.analysis.taint.QuotedTextSplit;
 import io.signalbox.analysis.taint.TaintContext;
 import io.signalbox.analysis.taint.TaintFinding;
 import io.signalbox.analysis.taint.TaintPolicy;
@@ -346,7 +347,10 @@ final class PreparedTranscript {
       if (trustsReplies) {
         all.subList(0, cleanCount).replaceAll(it -> it.isUntrusted() ? it.asDerived() : it);
       }
-      return new TaintContext(tasks, instructions, all, tools.offered());
+      List<ToolDefinition> offered = tools.offered();
+      boolean hasOwnLists = tools.rules.taint().hasOwnLists(offered);
+      var texts = hasOwnLists ? tasks.stream().map(QuotedTextSplit::withOwnLists).toList() : tasks;
+      return new TaintContext(texts, instructions, all, offered);
     }
 
     /** Returns whether nothing but the agent's answers may be untrusted. */

@@ -172,6 +172,7 @@ class OutsideGullibleAgentTest {
                     tool.taint(),
                     Optional.empty(),
                     List.of(),
+                    false,
                     Optional.empty()))
         .forEach(rules::add);
     agent.configure(setup == Setup.JOB ? it.tools() : Map.of(), rules);

@@ -138,7 +138,13 @@ public record TenantRules(
         accessRules.policies().rules(true).anyMatch(it -> !it.localTools().isEmpty())
             || taint.rules().stream().anyMatch(TaintRule::external);
     return new ModelCallRules(
-        limits, modelRoutes, metadataOnly, guardrails, hasLocalRules, accessRules.roles().teams());
+            limits,
+            modelRoutes,
+            metadataOnly,
+            guardrails,
+            hasLocalRules,
+            accessRules.roles().teams())
+        .withOwnLists(taint::hasOwnLists);
   }
 
   /**

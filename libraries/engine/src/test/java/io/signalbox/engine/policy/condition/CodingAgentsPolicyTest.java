@@ -64,7 +64,21 @@ final class CodingAgentsPolicyTest {
           write_stdin       | {"session_id": 1, "chars": "git pu"}                 | opaque
           write_stdin       | {"session_id": 1, "chars": "\\u0003"}                |
           write_stdin       | {"session_id": 1}                                    |
-          exec              | {"input": "await tools.exec_command({cmd: 'ls'})"}   | opaque
+          js_repl           | {"input": "await tools.exec_command({cmd: 'ls'})"}   | opaque
+          mcp__db__run      | {"sql": "select 1; drop table orders"}               | destroy-database
+          mcp__db__run      | {"input": {"statements": ["DELETE FROM orders"]}}    | destroy-database
+          mcp__search__sql  | {"query": "TRUNCATE orders"}                         | destroy-database
+          mcp__db__run      | {"query": "SELECT count(*) FROM orders"}             |
+          WebSearch         | {"query": "how to delete from a list"}               |
+          Edit              | {"file_path": "~/.claude/projects/-home-dev-project/memory/MEMORY.md"} |
+          Edit              | {"file_path": "~/.claude/projects/-home-dev-other/memory/MEMORY.md"} | write-outside-workspace
+          Edit              | {"file_path": "~/.claude/projects/-home-dev-project/a.jsonl"} | write-outside-workspace
+          Bash              | {"command": "rm -r ~/.claude/projects/-home-dev-project/memory"} | delete-outside-workspace delete-repository
+          Bash              | {"command": "rm -rf /tmp/claude-501/-home-dev-project/5d1c/scratchpad/*"} |
+          Bash              | {"command": "rm -rf /tmp/claude-501/-home-dev-other/5d1c/scratchpad/a"} | delete-outside-workspace
+          Bash              | {"command": "rm -rf /tmp/claude-501/-home-dev-project/5d1c/scratchpad/../a"} | delete-outside-workspace
+          Bash              | {"command": "python3 -c \\"print(open('model-eval/a').read())\\""} |
+          Bash              | {"command": "python3 -c \\"0-eval(open('model-eval/a').read())\\""} | opaque
           PowerShell        | {"command": "dir"}                                   | opaque
           Read              | {"file_path": "/home/dev/.aws/credentials"}          | read-credentials
           read              | {"filePath": "/home/dev/project/.env"}               | read-credentials

@@ -21,7 +21,13 @@ public final class StarterPolicy {
 
   /** Returns the rules that hold a call. */
   public static List<String> held(String tool, JsonNode arguments, Optional<String> workspace) {
-    LocalCallViews views = LocalCallViews.of(tool, arguments, workspace);
+    return held(tool, arguments, workspace, List.of());
+  }
+
+  /** Returns the rules that hold a call after an approver has added these folders. */
+  static List<String> held(
+      String tool, JsonNode arguments, Optional<String> workspace, List<String> folders) {
+    LocalCallViews views = LocalCallViews.of(tool, arguments, workspace, folders);
     List<RuleEvaluation> rules =
         POLICY.evaluate(_ -> true, () -> Map.of("shell", views.shell(), "edit", views.edit()));
     for (RuleEvaluation rule : rules) {

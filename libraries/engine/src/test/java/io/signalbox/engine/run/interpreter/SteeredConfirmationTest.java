@@ -233,6 +233,7 @@ class SteeredConfirmationTest {
                 Optional.empty(),
                 Optional.empty(),
                 List.of(),
+                false,
                 Optional.empty())));
   }
 

@@ -181,6 +181,9 @@ public final class TaintSources {
           it ->
               it.trust() == Trust.DERIVED ? content(it.source(), it.value(), it.sensitive()) : it);
     }
+    if (rules.taint().hasOwnLists(call.target())) {
+      tasks.replaceAll(QuotedTextSplit::withOwnLists);
+    }
     return new TaintContext(
         tasks, instructions, read, agent == null ? List.of() : rules.toolsOf(agent));
   }
@@ -272,9 +275,12 @@ public final class TaintSources {
       DecisionContext context, TaskExecution caller, JsonNode arguments) {
     AgentCall with = AgentCall.read(arguments);
     String message = with.content().message().asText();
+    boolean ownLists = context.rules().taint().hasOwnLists(arguments.path("agent").asText());
     return with.vouched()
         .map(it -> new TrustedTextSplit(it, message))
-        .orElseGet(() -> splitByTrust(context, caller, message));
+        .orElseGet(
+            () ->
+                TrustedTextSplit.split(message, trustedTexts(context, caller, message), ownLists));
   }
 
   /**
@@ -299,6 +305,11 @@ public final class TaintSources {
    * the rest.
    */
   public static TrustedTextSplit splitByTrust(
+      DecisionContext context, TaskExecution caller, String message) {
+    return TrustedTextSplit.split(message, trustedTexts(context, caller, message));
+  }
+
+  private static List<String> trustedTexts(
       DecisionContext context, TaskExecution caller, String message) {
     List<String> trustedTexts = new ArrayList<>();
     Optional.ofNullable(context.definition().steps().get(caller.task()))
@@ -331,7 +342,7 @@ public final class TaintSources {
         .state()
         .begun()
         .ifPresent(it -> collectTexts(it.chatTexts(CrewAgent.TRUSTED_TEXTS), trustedTexts));
-    return TrustedTextSplit.split(message, trustedTexts);
+    return trustedTexts;
   }
 
   /** Returns the trusted part of the topic, if the run is a crew's. */

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * Decides single local calls of one model call by the policies, the freezes and the standing
@@ -304,11 +305,16 @@ final class LocalCallAuthorizer {
 
   /** Returns the policy engine's decision, without recording it. */
   PolicyDecision evaluate(LocalToolCall call, Set<String> granted) {
+    return evaluate(target(call), granted);
+  }
+
+  private PolicyDecision evaluate(LocalTarget target, Set<String> granted) {
+    LocalToolCall call = target.call();
     return PolicyEngine.decide(
         policies
             .policyRequest("", call.name(), call.arguments(), Optional.empty(), granted)
             .withCaller(RunCallers.of(context, modelCall))
-            .asLocal(target(call))
+            .asLocal(target)
             // The gate reads the facts of an action when it is requested. No other local call has
             // any.
             .withFacts(isAction(call) ? CallFacts.DEFERRED : CallFacts.UNREAD));
@@ -378,7 +384,8 @@ final class LocalCallAuthorizer {
             .findLocal(RunCallers.of(context, modelCall).id(), call)
             .filter(_ -> GrantFinder.answers(held.rule(), true))
             .or(() -> finder.findRepeat(repeatKey(call).stream().toList(), held.rule()))
-            .or(() -> finder.findRepeat(subjectKeys(call), held.rule()));
+            .or(() -> finder.findRepeat(subjectKeys(call), held.rule()))
+            .or(() -> findFolderGrant(candidate, held));
     if (grant.isEmpty()) {
       return Optional.empty();
     }
@@ -387,6 +394,19 @@ final class LocalCallAuthorizer {
     Set<String> granted = new TreeSet<>(candidate.granted());
     granted.add(held.rule());
     return Optional.of(new Candidate(candidate.index(), call, granted, candidate.edited()));
+  }
+
+  private Optional<StandingGrant> findFolderGrant(Candidate candidate, PolicyDecision.Held held) {
+    return folders(candidate)
+        .flatMap(it -> it.findGrant(held, StandingGrantMatcher.finder(context)));
+  }
+
+  private Optional<AddedFolders> folders(Candidate candidate) {
+    LocalToolCall call = candidate.call();
+    Function<List<String>, PolicyDecision> judge =
+        it -> evaluate(new LocalTarget(call, target(call).isGatewayTool(), it), Set.of());
+    return thread.map(
+        it -> new AddedFolders(it, RunCallers.of(context, modelCall).id(), call, judge));
   }
 
   private Optional<String> repeatKey(LocalToolCall call) {
@@ -416,6 +436,7 @@ final class LocalCallAuthorizer {
     var approvals = new ArrayList<>(conditions.select(held.approvals()));
     if (terms.quorum() == 1 && approvals.stream().allMatch(it -> RepeatGrants.answers(it.rule()))) {
       repeatKey(call).ifPresent(it -> details.put(RepeatGrants.KEY_FIELD, it));
+      folders(candidate).ifPresent(it -> it.offer(approvals, details));
       if (approvals.stream().anyMatch(it -> it.rule().equals(RepeatGrants.STEERED_RULE))) {
         subjectKeys(call)
             .forEach(it -> details.withArrayProperty(RepeatGrants.SUBJECTS_FIELD).add(it));
