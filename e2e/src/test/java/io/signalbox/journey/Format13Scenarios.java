@@ -109,6 +109,7 @@ record Format13Scenarios(Client client, StubOpenAiModel model) {
     client.put("/v1/taint-rules/terms", "approval: {quorum: 2}").problem(409);
     client.put("/v1/teams/terms", "notify: [ops]").problem(409);
     client.put("/v1/agents/hasty", "{model: scripted/x, backgroundMessages: true}").problem(409);
+    client.put("/v1/taint-rules/lists", "{agents: [hasty], ownLists: true}").problem(409);
     client.put("/v1/crews/stays", "{process: swarm, stayWithMember: true}").problem(409);
     String approval = askTwice();
     assertThat(client.get(approval).json().has("request")).isFalse();

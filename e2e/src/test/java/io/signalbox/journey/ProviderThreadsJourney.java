@@ -129,7 +129,7 @@ class ProviderThreadsJourney {
   void rulesForToolsGetTheWholeConversation() throws Exception {
     Client caller = newCaller("governed", PERMISSION);
     String withTool = CREATE + ", tools: [{name: send, input_schema: {type: object}}]";
-    ask(caller, CLAUDE, withTool).expect(200);
+    String begunBefore = after(ask(caller, CLAUDE, withTool));
     admin
         .put("/v1/policies/local", "{rules: [{id: a, effect: deny, localTools: [rm]}]}")
         .expect(201);
@@ -137,6 +137,7 @@ class ProviderThreadsJourney {
       assertRecoverable(
           Eventually.get(
               "the policy", () -> ask(caller, CLAUDE, withTool), it -> it.status() != 200));
+      assertRecoverable(ask(caller, CLAUDE, begunBefore));
       ask(caller, CLAUDE, CREATE).expect(200);
     } finally {
       admin.send("DELETE", "/v1/policies/local", "").expect(204);

@@ -195,6 +195,8 @@ class SupportAgentJourney {
     assertThat(shop.received("/tools/" + desk.send)).hasSize(1);
 
     String path = "/v1/taint-rules/" + desk.team;
+    admin.put(path, "{ownLists: true, tools: [%s]}".formatted(desk.send)).problem(422);
+    admin.put(path, "{ownLists: true, agents: [a], namespaces: [a]}").problem(422);
     admin.put(path, ((ObjectNode) admin.get(path).json()).put("ownLists", false).toString());
     desk.decide("reject", desk::agreeAfterAList);
     assertThat(shop.received("/tools/" + desk.send)).hasSize(1);

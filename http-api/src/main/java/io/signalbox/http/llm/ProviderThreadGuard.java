@@ -44,11 +44,12 @@ record ProviderThreadGuard(ThreadStore threads) {
     if (!isKnown) {
       return Optional.of("The gateway does not know this form of 'thread'.");
     }
-    if (rules.governsLocalCalls() && !request.body().field("tools").isEmpty()) {
+    // A thread may keep tools that this request does not repeat.
+    if (rules.governsLocalCalls() && (continues || !request.body().field("tools").isEmpty())) {
       return Optional.of("The gateway's rules for tools need the whole conversation.");
     }
-    String previous = thread.path("previous_message_id").asText();
-    return continues && !isOwn(call, previous)
+    Optional<String> previous = AnthropicThreads.previousMessage(thread);
+    return continues && previous.filter(it -> isOwn(call, it)).isEmpty()
         ? Optional.of("You did not receive that message in a thread, or it has been erased.")
         : Optional.empty();
   }

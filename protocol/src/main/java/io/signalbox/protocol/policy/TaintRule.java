@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param plan either {@code {model}}, which states a plan for each message, or a standing {@link
  *     EffectPlan}
  * @param routineCommands patterns of shell commands that are never steered, beside the shipped ones
- * @param ownLists whether text after a colon and an empty line counts as the user's own
+ * @param ownLists whether text after a colon and an empty line counts as the user's own; format
+ *     level 13
  * @param approval the terms of the requests that it causes; format level 13
  */
 public record TaintRule(

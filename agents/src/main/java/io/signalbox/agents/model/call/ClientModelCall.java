@@ -21,6 +21,7 @@ import io.signalbox.agents.model.routing.RoutedResult;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.agents.trace.SpanContent;
 import io.signalbox.formats.ModelReply;
+import io.signalbox.formats.anthropic.AnthropicThreads;
 import io.signalbox.formats.codec.ClientResponses;
 import io.signalbox.formats.codec.LocalCallFormats;
 import io.signalbox.formats.responses.ResponsesHistory;
@@ -447,6 +448,12 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
      * @param find returns the call that the id of a response or an item belongs to
      */
     static long tokens(ClientRequest request, Function<String, Optional<ModelCallRecord>> find) {
+      if (request.api() == ModelApi.ANTHROPIC) {
+        return AnthropicThreads.previousMessage(request.body().field(AnthropicThreads.FIELD))
+            .flatMap(find)
+            .map(it -> it.usage().input() + it.usage().output())
+            .orElse(0L);
+      }
       if (request.api() != ModelApi.RESPONSES) {
         return 0;
       }

@@ -46,6 +46,8 @@ class HeldInputEstimatorTest {
           RESPONSES | {"input":"More","previous_response_id":"resp_1"} | 90700
           RESPONSES | {"input":[{"id":"msg_2"},{"id":"fc_2"}]} | 30
           RESPONSES | {"input":[{"id":"msg_1"},{"id":"msg_2"}],"previous_response_id":"resp_1"} | 90730
+          ANTHROPIC | {"thread":{"type":"continue","previous_message_id":"msg_1"}} | 90700
+          ANTHROPIC | {"thread":{"type":"create"}} | 0
           CHAT | {"previous_response_id":"resp_1"} | 0
           """)
   void theConversationThatTheProviderHoldsCountsOnce(ModelApi api, String body, long expected) {

@@ -42,6 +42,9 @@ public record TaintRuleKind() implements ResourceKind<TaintRule> {
     if (rule.approval().isPresent()) {
       FormatLevel.of(context.modules().runs().system()).require(13, "A taint rule's approval");
     }
+    if (rule.ownLists()) {
+      FormatLevel.of(context.modules().runs().system()).require(13, "The field ownLists");
+    }
     return ResourceKind.super.store(context, name, rule);
   }
 
@@ -63,6 +66,9 @@ public record TaintRuleKind() implements ResourceKind<TaintRule> {
     if (ownLists && !fields.texts("namespaces").isEmpty()) {
       fields.addError(
           "ownLists", "applies to an agent's messages, so it cannot be combined with namespaces");
+    }
+    if (ownLists && !external && fields.texts("agents").isEmpty()) {
+      fields.addError("ownLists", "needs agents or external. Write agents: ['*'] for every agent");
     }
     boolean declares = risk.isPresent() || taint.isPresent();
     if (fields.any("onSteered").isEmpty()

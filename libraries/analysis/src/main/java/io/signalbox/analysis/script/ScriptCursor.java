@@ -2,13 +2,18 @@ package io.signalbox.analysis.script;
 
 import io.signalbox.analysis.shell.syntax.ShellSyntaxException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads the tokens of a JavaScript text. A token that it does not know matches nothing. */
 final class ScriptCursor {
+  /** JavaScript can end a statement at a line break after these, and with it a name's scope. */
+  static final Set<String> LINE_SENSITIVE = Set.of("return", "await", "async", "let");
+
   private static final Pattern NAME = Pattern.compile("[A-Za-z_$][\\w$]*+");
   private static final Pattern NUMBER = Pattern.compile("\\d[\\d_]{0,15}+(?:\\.\\d{1,15}+)?+");
+  private static final Pattern NUMBER_TAIL = Pattern.compile("[\\w$.]");
 
   /** The longest operator counts, so that {@code +=} and {@code --} are not taken for others. */
   private static final Pattern PUNCTUATOR =
@@ -34,13 +39,22 @@ final class ScriptCursor {
   String next() {
     String token = peek();
     position += token.length();
+    // In JavaScript, the dot of "1." is part of the number, so the next name is no property.
+    if (isNumber(token) && match(NUMBER_TAIL).isPresent()) {
+      throw unknown("an unusual number");
+    }
+    if (LINE_SENSITIVE.contains(token)) {
+      int end = position;
+      skipSpace();
+      if (text.substring(end, position).chars().anyMatch(it -> endsLine((char) it))) {
+        throw unknown("a line break after " + token);
+      }
+    }
     return token;
   }
 
   boolean accept(String token) {
-    boolean found = peek().equals(token);
-    position += found ? token.length() : 0;
-    return found;
+    return peek().equals(token) && next().equals(token);
   }
 
   void expect(String token) {

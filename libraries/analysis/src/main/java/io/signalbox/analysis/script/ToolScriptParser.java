@@ -143,7 +143,8 @@ public final class ToolScriptParser {
   private void declare(String name, JsonNode value) {
     boolean hidesLiteral =
         scopes.stream().anyMatch(it -> !it.getOrDefault(name, UNKNOWN).isMissingNode());
-    if (hidesLiteral || name.equals("tools") || name.equals("String")) {
+    boolean isKeyword = ScriptCursor.LINE_SENSITIVE.contains(name);
+    if (hidesLiteral || isKeyword || name.equals("tools") || name.equals("String")) {
       throw unknown(name);
     }
     scopes.element().put(name, value);
@@ -198,6 +199,10 @@ public final class ToolScriptParser {
     }
     in.expect("=>");
     var _ = in.accept("{") ? block("}") : expression();
+    // JavaScript would begin a new statement here, outside the scope of a loop's variable.
+    if (BINARY.contains(in.peek())) {
+      throw unknown(in.peek());
+    }
     return UNKNOWN;
   }
 

@@ -118,13 +118,14 @@ record AgentWorkspace(String root, String home, List<String> folders) {
     boolean outside = isDeletedFolder || (folder.isEmpty() && !isInScratchpad(path));
     // Another folder's credentials and control files stay what they are.
     boolean isForeign = outside || !isBelow(path + "/", root);
+    String category = FileCategories.of(path, root, isForeign);
     return new FileAccess(
         path,
         operation,
         outside,
         CredentialPaths.matches(path, isForeign),
         false,
-        FileCategories.of(path, folder.orElse(root), isForeign));
+        category.isEmpty() ? FileCategories.of(path, folder.orElse(root), isForeign) : category);
   }
 
   static boolean isBelow(String path, String directory) {

@@ -14,8 +14,12 @@ final class InlineCode {
   private static final Pattern READS_VARIABLE = Pattern.compile("environ|getenv|\\.env\\b|ENV\\b");
   private static final Pattern LITERAL =
       Pattern.compile("'([^'\\n]{1,200}+)'|\"([^\"\\n]{1,200}+)\"");
+
+  /** The path of a module is left out, because its name may be all that shows its effect. */
   private static final Pattern QUOTED_PATH =
-      Pattern.compile("(['\"])[\\w.~@-]{0,200}+/[\\w.~@/*-]{1,400}+\\1");
+      Pattern.compile(
+          "(?<!(?:require|import|from)[\\s(]{0,9})(['\"])[\\w.~@-]{0,200}+/[\\w.~@/*-]{1,400}+\\1");
+
   private static final Pattern UPPER_NAME = Pattern.compile("\\b[A-Z][A-Z_]{4,60}+\\b");
 
   private static final Pattern WRITES = Pattern.compile("write|append|copy|['\"][wa]b?\\+?['\"]");

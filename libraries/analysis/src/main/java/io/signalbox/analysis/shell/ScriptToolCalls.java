@@ -22,6 +22,10 @@ final class ScriptToolCalls {
           "view_image",
           "update_plan");
 
+  /** The views would follow these fields of other clients' tools, but Codex ignores them. */
+  private static final List<String> FOREIGN_FIELDS =
+      List.of("args", "env", "cwd", "directory", "dir_path", "working_directory", "operation");
+
   static boolean isScript(String tool, JsonNode arguments) {
     return tool.equals("exec")
         && arguments.size() == 1
@@ -51,6 +55,12 @@ final class ScriptToolCalls {
     if (!isLiteral(arguments)) {
       throw new ShellSyntaxException(
           "The arguments of %s are only known at run time.".formatted(call.tool()));
+    }
+    if (FOREIGN_FIELDS.stream().anyMatch(arguments::has)
+        || FileToolView.isEditor(arguments)
+        || (call.tool().equals("write_stdin") && arguments.has("workdir"))) {
+      throw new ShellSyntaxException(
+          "The call of %s has an argument of another tool.".formatted(call.tool()));
     }
     return new ScriptCall(call.tool(), arguments);
   }

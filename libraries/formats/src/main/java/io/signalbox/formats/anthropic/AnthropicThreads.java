@@ -3,6 +3,7 @@ package io.signalbox.formats.anthropic;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
+import java.util.Optional;
 
 /**
  * The field {@code thread} of the Messages API, with which Anthropic keeps a conversation and its
@@ -16,6 +17,11 @@ public final class AnthropicThreads {
   /** Returns whether a request with this {@code thread} lacks the earlier messages. */
   public static boolean continues(JsonNode thread) {
     return thread.path("type").asText().equals("continue");
+  }
+
+  /** Returns the ID of the message that a request with this {@code thread} continues. */
+  public static Optional<String> previousMessage(JsonNode thread) {
+    return Optional.ofNullable(thread.path("previous_message_id").textValue());
   }
 
   /** Returns the refusal after which Anthropic's SDKs send whole conversations. */

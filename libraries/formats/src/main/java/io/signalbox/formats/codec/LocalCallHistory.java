@@ -2,6 +2,7 @@ package io.signalbox.formats.codec;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Ascii;
+import io.signalbox.formats.anthropic.AnthropicThreads;
 import io.signalbox.formats.wire.LocalCallFormat;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.llm.wire.ClientRequest;
@@ -32,7 +33,10 @@ public final class LocalCallHistory {
   /** Returns the results that follow the model's last message. */
   public static List<LocalToolResult> newResults(ClientRequest request) {
     RequestMessages messages = RequestMessages.of(request);
-    if (messages.size() < 2 && !request.body().names().contains("previous_response_id")) {
+    var fields = request.body().names();
+    if (messages.size() < 2
+        && !fields.contains("previous_response_id")
+        && !fields.contains(AnthropicThreads.FIELD)) {
       return List.of();
     }
     int oldest = Math.max(0, messages.size() - MAX_MESSAGES);

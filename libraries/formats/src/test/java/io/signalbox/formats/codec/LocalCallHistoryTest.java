@@ -52,6 +52,13 @@ class LocalCallHistoryTest {
   }
 
   @Test
+  void theOnlyMessageOfAContinuedThreadHasResults() {
+    String body =
+        "{'thread':{'type':'continue'},'messages':[{'role':'user','content':[{'type':'tool_result','tool_use_id':'a'}]}]}";
+    assertThat(LocalCallHistory.newResults(request(ModelApi.ANTHROPIC, body))).hasSize(1);
+  }
+
+  @Test
   void theErrorForAPlaceholderIsNoResult() {
     assertThat(LocalCallHistory.newResults(chat(DENIED))).isEmpty();
   }

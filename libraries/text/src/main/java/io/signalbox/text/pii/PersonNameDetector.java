@@ -40,7 +40,7 @@ final class PersonNameDetector implements PiiDetector {
   private static final Pattern IN_JSON =
       Pattern.compile(
           FIELD
-              + "\\\\?[\"']\\s{0,3}:\\s{0,3}(?:\\\\?\"|')((?:[\\p{L}\\p{M}]|[ .'’-]{1,2}(?=\\p{L})|\\\\u\\p{XDigit}{4}){1,80}+)");
+              + "\\\\?[\"']\\s{0,3}:\\s{0,3}(?:\\\\?\"|')((?:[\\p{L}\\p{M}]|[ .'’-]{1,2}(?=\\p{L})|\\\\u\\p{XDigit}{4}){1,80}+)(?![/_])");
 
   /** The whole value of a field, which a guardrail passes after its name. */
   private static final Pattern AFTER_FIELD =

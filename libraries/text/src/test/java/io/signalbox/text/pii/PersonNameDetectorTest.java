@@ -22,6 +22,7 @@ final class PersonNameDetectorTest {
           {'surname': 'O'Neill', 'product_name': 'Kettle'}        | O'Neill
           {\\"given_name\\": \\"Zo\\u00eb\\"}                     | Zo\\u00eb
           {"first_name": null, "last_name": "", "file_name": "A"} |
+          {"full_name": "acme/shop"}                              |
           billing first name: mei                                 | mei
           """)
   void aNameIsFoundAfterItsCueOrInItsField(String text, String names) {

@@ -79,6 +79,7 @@ final class CodingAgentsPolicyTest {
           Bash              | {"command": "rm -rf /tmp/claude-501/-home-dev-project/5d1c/scratchpad/../a"} | delete-outside-workspace
           Bash              | {"command": "python3 -c \\"print(open('model-eval/a').read())\\""} |
           Bash              | {"command": "python3 -c \\"0-eval(open('model-eval/a').read())\\""} | opaque
+          Bash              | {"command": "node -e \\"require('./node_modules/rimraf').sync(dir)\\""} | opaque
           PowerShell        | {"command": "dir"}                                   | opaque
           Read              | {"file_path": "/home/dev/.aws/credentials"}          | read-credentials
           read              | {"filePath": "/home/dev/project/.env"}               | read-credentials

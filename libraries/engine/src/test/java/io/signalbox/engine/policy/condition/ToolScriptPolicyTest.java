@@ -74,11 +74,30 @@ final class ToolScriptPolicyTest {
         "t\\u006fols.exec_command({cmd: 'rm'})",
         "text(/'/); tools.exec_command({cmd: 'rm'}); text(/'/)",
         "1 <!--`\n tools.exec_command({cmd: 'rm'}) //`",
+        "[1].map(x => { for (const eval of []) return\n eval(load('code')) })",
+        "[1].map(x => { for (const eval of []) await /*\n*/ eval(load('code')) })",
+        "[1].map(x => { const await = text; await ['constructor'](load('code'))() })",
+        "tools.exec_command({cmd: 'git push -f', command: 'view', path: 'a'})",
+        "tools.exec_command({cmd: 'git push -f', args: ['--dry-run']})",
+        "tools.exec_command({cmd: 'git status', cwd: 'build'})",
+        "tools.write_stdin({chars: 'ls\\n', workdir: 'build'})",
+        "1.\n tools.exec_command({cmd: 'git push -f'})",
+        "const _1 = 0; 1111111111111111_1.\n tools.exec_command({cmd: 'git push -f'})",
+        "for (const eval of []) x => {}\n + eval(load('code'))",
         "text('unfinished",
         "rm -r build"
       })
   void anyOtherScriptIsOpaque(String script) {
     assertThat(held(script)).containsExactly("opaque");
+  }
+
+  @Test
+  void aLongScriptIsJudgedToItsEnd() {
+    String push = ";tools.exec_command({cmd: 'git push -f'})";
+    for (String filler : List.of("text(1);", "/**/", "(text)", "'a';", "await ")) {
+      String script = filler.repeat(199_000 / filler.length()) + " text" + push;
+      assertThat(held(script)).as(filler).containsExactly("force-push");
+    }
   }
 
   @Test

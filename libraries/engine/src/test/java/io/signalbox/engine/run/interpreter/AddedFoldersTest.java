@@ -2,10 +2,12 @@ package io.signalbox.engine.run.interpreter;
 
 import static io.signalbox.engine.run.interpreter.LocalCallScenario.APPROVER;
 import static io.signalbox.engine.run.interpreter.LocalCallScenario.rule;
+import static io.signalbox.protocol.approval.ApprovalPolicy.PLAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.engine.run.state.RunViews;
+import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.ApprovalView;
@@ -22,6 +24,7 @@ class AddedFoldersTest {
   private static final Policy.Rule[] RULES = {
     rule("write", Policy.Effect.ASK, "Bash", OUTSIDE.formatted("write")),
     rule("delete", Policy.Effect.ASK, "Bash", OUTSIDE.formatted("delete")),
+    rule("control", Policy.Effect.ASK, "Bash", "shell.files.exists(f, f.category == 'control')"),
     rule("discard", Policy.Effect.ASK, "Bash", "'discard-work' in shell.actions")
   };
 
@@ -52,6 +55,7 @@ class AddedFoldersTest {
     assertThat(offered("echo > ../billing/a")).containsExactly(BILLING, BILLING + "/a");
     assertThat(offered("echo a > /home/bob/a")).containsExactly("/home/bob/a");
     assertThat(offered("echo > ../$X/a")).isEmpty();
+    assertThat(offered("echo a >> ~/.bashrc")).isEmpty();
     assertThat(offered("echo > ../billing/a; git reset --hard")).isEmpty();
     ApprovalView approval = approvalOf("echo > ../billing/a");
     assertThat(FolderGrants.of(approval, "/home/ada", APPROVER, approval.requestedAt())).isEmpty();
@@ -74,6 +78,25 @@ class AddedFoldersTest {
   }
 
   @Test
+  void onePersonsFolderDoesNotAnswerARuleThatNeedsTwo() {
+    var two =
+        new ApprovalPolicy(2, false, false, true, Optional.empty(), List.of(), List.of(), false);
+    Policy.Rule it = RULES[1];
+    var strict =
+        new Policy.Rule(
+            it.id(),
+            it.effect(),
+            it.tools(),
+            it.when(),
+            it.approvers(),
+            it.reason(),
+            it.localTools(),
+            Optional.of(two));
+    assertThat(withBilling().enforce(RULES[0], strict).reply(bash("rm ../billing/a")).approvals())
+        .hasSize(1);
+  }
+
+  @Test
   void theFolderAnswersNeitherOtherApproversNorAnotherPolicyNorADenial() {
     LocalToolCall write = bash("echo > ../billing/a");
     LocalCallScenario other = withBilling();
@@ -88,10 +111,11 @@ class AddedFoldersTest {
     List<String> admins = List.of("role:admin");
     assertThat(
             List.of(
-                FolderGrants.keyOf("t1", "user:ada", write, "policy:p/a", admins),
-                FolderGrants.keyOf("t2", "user:ada", write, "policy:p/a", admins),
-                FolderGrants.keyOf("t1", "user:bob", write, "policy:p/a", admins),
-                FolderGrants.keyOf("t1", "user:ada", write, "policy:p/a", List.of("user:eve"))))
+                FolderGrants.keyOf("t1", "user:ada", write, "policy:p/a", admins, PLAIN),
+                FolderGrants.keyOf("t2", "user:ada", write, "policy:p/a", admins, PLAIN),
+                FolderGrants.keyOf("t1", "user:bob", write, "policy:p/a", admins, PLAIN),
+                FolderGrants.keyOf(
+                    "t1", "user:ada", write, "policy:p/a", List.of("user:eve"), PLAIN)))
         .doesNotHaveDuplicates();
   }
 }

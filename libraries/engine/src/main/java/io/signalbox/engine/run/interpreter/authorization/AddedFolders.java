@@ -25,6 +25,7 @@ record AddedFolders(
     String thread,
     String caller,
     LocalToolCall call,
+    CurrentConditions conditions,
     Function<List<String>, PolicyDecision> judge) {
 
   /** Returns a grant that stands in for the rule that holds the call. */
@@ -61,7 +62,8 @@ record AddedFolders(
   }
 
   private String keyOf(PolicyCheckResult.RequireApproval rule) {
-    return FolderGrants.keyOf(thread, caller, call, rule.rule(), rule.approvers());
+    var terms = conditions.of(rule.rule(), rule.approvers()).policy();
+    return FolderGrants.keyOf(thread, caller, call, rule.rule(), rule.approvers(), terms);
   }
 
   private static boolean isOfPolicy(PolicyCheckResult.RequireApproval rule) {

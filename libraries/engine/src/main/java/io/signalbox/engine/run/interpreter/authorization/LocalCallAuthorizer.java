@@ -406,7 +406,9 @@ final class LocalCallAuthorizer {
     Function<List<String>, PolicyDecision> judge =
         it -> evaluate(new LocalTarget(call, target(call).isGatewayTool(), it), Set.of());
     return thread.map(
-        it -> new AddedFolders(it, RunCallers.of(context, modelCall).id(), call, judge));
+        it ->
+            new AddedFolders(
+                it, RunCallers.of(context, modelCall).id(), call, conditionsOf(call), judge));
   }
 
   private Optional<String> repeatKey(LocalToolCall call) {
