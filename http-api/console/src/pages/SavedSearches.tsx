@@ -1,5 +1,5 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
-import { randomId, read, unwrap } from '../api/gateway'
+import { randomId, read } from '../api/gateway'
 import { asSeen, deleteResource, NEW, saveResource } from '../api/save'
 import { ActionDialog } from '../forms/ActionDialog'
 import { SelectInput } from '../forms/inputs'
@@ -20,9 +20,7 @@ export function SavedSearches({ address: { values, change } }: { address: ListAd
   })
   const cleared = Object.fromEntries(Object.keys(filters).map((name) => [name, undefined]))
   const save = (title: string) =>
-    unwrap(
-      gateway.PUT('/v1/searches/{name}', { params: { path: { name: randomId() } }, body: { title, query: filters } }),
-    )
+    saveResource('/v1/searches/{name}', { params: { path: { name: randomId() } }, body: { title, query: filters } }, NEW)
   return (
     <>
       {saved.length > 0 && (
