@@ -57,7 +57,7 @@ export function KeyForm({ team: given, done }: { team?: Team; done: (key: Issued
     else if (!/^[!-~]+$/.test(name)) throw new Error('Fill in “Name”, without spaces or accents.')
     const amount = joinAmount('Budget in US dollars', form.money, form.period)
     // The role external keeps the member default from widening a team's key. The gateway adds it for a lead.
-    const roles = team && form.roles.length === 0 && may('admin:key:write') ? ['external'] : form.roles
+    const roles = team && may('admin:key:write') ? [...new Set([...form.roles, 'external'])] : form.roles
     const scopes = form.scopes.length > 0 ? form.scopes.map(parsePermission) : undefined
     const body = { principal, team: team?.name, roles, scopes, expires: expiryAfter(form.days) }
     // The key comes first, because only it can be taken back without a trace in the team. Nobody has seen its secret yet.

@@ -230,6 +230,14 @@ class TeamSpendingJourney {
                 .response()
                 .body())
         .contains("did you mean 'amount'? " + listed);
+
+    admin.put("/v1/tools/vault.refund", tool.formatted(MODEL.url())).expect(201);
+    assertThat(
+            lead.put(path, policy.formatted("vault.refund", "amount > 100"))
+                .problem(422)
+                .toString())
+        .as("a tool that the team does not have")
+        .doesNotContain("arguments.order");
   }
 
   @Test
