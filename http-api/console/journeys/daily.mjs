@@ -76,7 +76,7 @@ export const dailyJourneys = {
     await user.press(admin, 'button', 'Create key')
     await admin
       .getByRole('alert')
-      .getByText(/^Roles/)
+      .getByText(/^Each entry of “Roles” must be/)
       .waitFor()
     assert.doesNotMatch(JSON.stringify(await env.request('GET', `/v1/teams/${name}`)), /-ann/)
     await admin.getByRole('button', { name: 'Remove finance team' }).click()

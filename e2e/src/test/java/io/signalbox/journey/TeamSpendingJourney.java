@@ -232,11 +232,12 @@ class TeamSpendingJourney {
         .contains("did you mean 'amount'? " + listed);
 
     admin.put("/v1/tools/vault.refund", tool.formatted(MODEL.url())).expect(201);
+    admin.put("/v1/owners/tool/vault.refund", "{shared: false}").expect(200);
     assertThat(
             lead.put(path, policy.formatted("vault.refund", "amount > 100"))
                 .problem(422)
                 .toString())
-        .as("a tool that the team does not have")
+        .as("a tool that the team may not see")
         .doesNotContain("arguments.order");
   }
 
