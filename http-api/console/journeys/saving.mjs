@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { assertAccessibleAtBothWidths, PHONE } from './accessibility.mjs'
 import { until } from './environment.mjs'
+import { startOpenAiStandIn } from './standIns.mjs'
 
 const ASK = { id: 'ask', effect: 'ask', tools: ['shop.refund'], approvers: ['role:admin'] }
 const DENY = { id: 'deny', effect: 'deny', tools: ['shop.refund'], when: 'arguments.amount > 5000' }
@@ -122,6 +123,36 @@ export const savingJourneys = {
     await assertAccessibleAtBothWidths(page, 'discard')
     await click(question, 'Discard')
     await allClosed(page)
+  },
+
+  async 'a pasted key does not replace a colleague’s newer one without a question'({ env, open, name }) {
+    const [provider, secret] = [`/v1/providers/${name}`, `/v1/secrets/${name}`]
+    await env.request('PUT', secret, { value: 'the-first-key' })
+    await env.request('PUT', provider, {
+      kind: 'openai',
+      baseUrl: await startOpenAiStandIn('my-own-key', ['small']),
+      apiKeySecret: name,
+    })
+    const page = await open('/providers')
+    const isRead = page.waitForResponse((it) => new URL(it.url()).pathname === secret)
+    await click(page.getByRole('row', { name: new RegExp(`^${name}\\b`) }), 'Edit …')
+    await isRead
+    await page.getByLabel(/^API key/).fill('my-own-key')
+    await env.request('PUT', secret, { value: 'their-newer-key' })
+    const versions = () => Promise.all([provider, secret].map(async (it) => (await env.request('GET', it)).version))
+    const before = await versions()
+
+    await click(page, 'Save and test')
+    await click(conflictOf(page), 'Cancel')
+    await page.getByRole('alert').getByText('Nothing was saved').waitFor()
+    assert.deepEqual(await versions(), before)
+
+    await click(page, 'Save and test')
+    await click(conflictOf(page), 'Replace their change')
+    await allClosed(page)
+    assert.equal((await env.request('GET', secret)).version, '3')
+    await env.request('DELETE', provider)
+    await env.request('DELETE', secret)
   },
 
   async 'the editor does not publish over a version with another number'({ env, open, name }) {

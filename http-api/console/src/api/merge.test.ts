@@ -26,17 +26,61 @@ test('an item that the other person has added or removed survives an edit of the
 })
 
 test('a change that a save would undo is marked', () => {
-  const base = { text: 'a', rules: [ask], order: [1, 2], config: { url: 'a' } }
-  const mine = { text: 'b', rules: [{ ...ask, when: 'b' }], order: [1, 2, 3] }
+  const base = { text: 'a', rules: [ask], args: [1, 2], config: { url: 'a' } }
+  const mine = { text: 'b', rules: [{ ...ask, when: 'b' }], args: [1, 2, 3] }
   const result = mergeChanges(base, mine, {
     text: 'c',
     rules: [{ ...ask, when: 'c' }],
-    order: [2, 1],
+    args: [1, 2, 4],
     config: { url: 'c' },
   })
 
   expect(result.merged).toEqual(mine)
-  expect(replaced(result)).toEqual(['text', 'rules', 'order', 'config'])
+  expect(replaced(result)).toEqual(['text', 'rules', 'args', 'config'])
+})
+
+test('a new deny rule survives although both have changed another rule', () => {
+  const [own, theirs] = [
+    { ...ask, when: 'b' },
+    { ...ask, when: 'c' },
+  ]
+  const result = mergeChanges([ask], [own], [deny, theirs])
+
+  expect(result.merged).toEqual([deny, own])
+  expect(result.changes.map(({ after, isReplaced }) => [after, isReplaced])).toEqual([
+    [[deny], false],
+    [[theirs], true],
+  ])
+  expect(mergeChanges([ask, allow], [ask], [ask, deny]).merged).toEqual([ask, deny])
+})
+
+test('a rule that has only taken the number of an edited one survives', () => {
+  const first = { id: 'rule-1', effect: 'deny' }
+  const { merged } = mergeChanges(
+    [{ id: 'rule-1', effect: 'ask' }],
+    [{ id: 'rule-1', effect: 'allow' }],
+    [first, { id: 'rule-2', effect: 'ask' }],
+  )
+
+  expect(merged).toContainEqual(first)
+})
+
+test.each([
+  ['an edit stays in its place', 'ab', 'abd', 'cb', 'cbd'],
+  ['a new first item stays first', 'ab', 'abd', 'cab', 'cabd'],
+  ['their order is kept', 'ab', 'abd', 'cba', 'cbad'],
+  ['the own order is kept', 'ab', 'ba', 'abc', 'bac'],
+  ['an item that both have added is there once', 'a', 'abc', 'ab', 'abc'],
+  ['a moved item can be removed', 'abc', 'ab', 'cab', 'ab'],
+])('%s', (_, base, mine, theirs, expected) => {
+  const result = mergeChanges([...base], [...mine], [...theirs])
+
+  expect(result.merged).toEqual([...expected])
+  expect(replaced(result)).toEqual([])
+})
+
+test('two different orders are a conflict', () => {
+  expect(replaced(mergeChanges([1, 2, 3], [2, 1, 3], [1, 3, 2]))).toEqual(['order'])
 })
 
 test('the same change by both is no conflict', () => {

@@ -47,6 +47,12 @@ export async function review(path: string, params: Params, seen: object | undefi
   const sent = Object.entries(body ?? {}).filter(([, value]) => value !== undefined)
   const mine = body && !isPartial ? body : { ...base, ...Object.fromEntries(sent) }
   const { merged, changes } = mergeChanges(base, mine, current ? definitionIn(path, current) : base)
+  // The tag of a suite also covers its cases, which a deletion destroys and a save leaves alone.
+  if (path === '/v1/suites/{name}' && current) {
+    if (body && changes.length === 0) return { current, merged }
+    const [before, after] = [seen, current].map((suite) => ({ cases: (suite as Fields).cases }))
+    if (!body) changes.push(...mergeChanges(before, before, after).changes)
+  }
   const target = path.replace(/\{(\w+)}/g, (_, key: string) => String((params!.path as Fields)[key]))
   if (!(await askAbout({ name: nameIn(params), target, current, changes, deletes: !body }))) {
     throw new Error(`Nothing was ${body ? 'saved' : 'deleted'}, because somebody else made a change first.`)

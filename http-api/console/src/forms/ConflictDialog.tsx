@@ -32,8 +32,8 @@ export default function ConflictDialog({ answer, ...conflict }: Conflict & { ans
             {changes.length === 0 && ' It changed nothing that can be shown here.'}
           </p>
         )}
-        {changes.map((change) => (
-          <ChangedField key={change.path.join('/')} {...change} />
+        {changes.map((change, i) => (
+          <ChangedField key={i} {...change} />
         ))}
         <p>{outcome}</p>
       </div>
@@ -56,7 +56,7 @@ function describeChoice({ current, changes, deletes }: Conflict) {
   return changes.some(({ isReplaced }) => isReplaced)
     ? {
         outcome:
-          'Where you have both changed the same field, your value replaces theirs. Their other changes are kept.',
+          'Where you have both changed the same thing, your value replaces theirs. Their other changes are kept.',
         act: 'Replace their change',
         loses: true,
       }

@@ -13,7 +13,7 @@ import { methodsOf, toCloudFields, toCloudForm } from './cloudAccess'
 import { CloudFields } from './CloudFields'
 import { toPriceRows, toPrices } from './priceRows'
 import { PriceTable } from './PriceTable'
-import { saveProvider } from './saveProvider'
+import { loadKey, saveProvider } from './saveProvider'
 import { useModelCatalog } from './useModelCatalog'
 
 type Provider = Schemas['Provider']
@@ -30,6 +30,7 @@ const APIS = [
 /** Adds or edits a provider, with its API key and prices. */
 export function ProviderForm({ provider: shown, done }: { provider?: Provider; done: (saved: Provider) => void }) {
   const provider = useSeen(shown)
+  const [seenKey] = useState(() => loadKey(provider))
   const [form, setForm] = useState({
     kind: provider?.kind ?? 'openai', name: provider?.name ?? '', baseUrl: provider?.baseUrl ?? '', apiKey: '',
     secret: provider?.apiKeySecret ?? '', apis: (provider?.apis ?? []) as string[], prices: toPriceRows(provider?.prices), cloud: toCloudForm(provider),
@@ -47,14 +48,14 @@ export function ProviderForm({ provider: shown, done }: { provider?: Provider; d
   const baseUrl = form.baseUrl.trim() || undefined
   const movesKey = usesKey && provider?.apiKeySecret && provider.apiKeySecret === form.secret && apiKey === '' && (baseUrl !== provider.baseUrl || form.kind !== provider.kind)
 
-  function save() {
+  async function save() {
     if (!/^[a-z0-9][a-z0-9-]*$/.test(name)) throw new Error(`“Name” may have lowercase letters, digits and hyphens. “${name}” does not fit.`)
     if (usesKey && kind?.requiresKey && !baseUrl && !apiKey && !form.secret) throw new Error(`Paste an API key. ${form.kind} needs one.`)
     const body = {
       ...definitionOf(provider), ...toCloudFields(form.kind, cloud, provider), ...access,
       kind: form.kind, baseUrl, apiKeySecret: (usesKey && form.secret) || undefined, apis: form.apis as Provider['apis'], prices: toPrices(form.prices),
     }
-    return saveProvider(name, body, apiKey, provider)
+    return saveProvider(name, body, apiKey, provider, await seenKey)
   }
 
   return (

@@ -1,23 +1,30 @@
-import { gateway, unwrap, type Schemas } from '../api/gateway'
+import { gateway, load, unwrap, type Schemas } from '../api/gateway'
 import { fetchAll, requireNew } from '../api/lists'
-import { asSeen, deleteResource, saveResource, type Seen } from '../api/save'
+import { asSeen, deleteResource, reconcile, saveResource, type Seen } from '../api/save'
 import { freeName } from '../ui/formValues'
 
 type Provider = Schemas['Provider']
 
 const MAX_SECRET_PREFIX = 50
 
+/** Returns the secret with a provider's key. Without it, a pasted key gets a new secret and replaces nothing. */
+export const loadKey = async ({ apiKeySecret: name }: Partial<Provider> = {}): Promise<Seen | undefined> =>
+  name ? load('/v1/secrets/{name}', { path: { name } }).then(asSeen, () => undefined) : undefined
+
 /** Saves a provider. A pasted API key is stored as a secret, and a new secret is removed again if the provider is refused. */
-export async function saveProvider(name: string, body: Provider, apiKey: string, stored?: Seen<Provider>): Promise<Provider> {
+export async function saveProvider(name: string, body: Provider, apiKey: string, stored: Seen<Provider> | undefined, seenKey: Seen | undefined): Promise<Provider> {
   // The gateway would store a provider that one in its settings hides.
   if (!stored) await requireNew('/v1/providers', 'provider', name)
   const put = (provider: Provider) => saveResource('/v1/providers/{name}', { params: { path: { name } }, body: provider }, stored)
   if (apiKey === '') return put(body)
   // A key for another address gets its own secret, so that neither address ever receives the other's key.
-  const replaced = stored && stored.kind === body.kind && stored.baseUrl === body.baseUrl ? await findOwnSecret(name, stored) : undefined
+  const replaced = stored && seenKey && stored.kind === body.kind && stored.baseUrl === body.baseUrl ? await findOwnSecret(name, stored) : undefined
   const params = { path: { name: replaced?.name ?? await freeSecretName(name) } }
-  const putKey = () => saveResource('/v1/secrets/{name}', { params, body: { value: apiKey } }, replaced)
+  const key = { value: apiKey, origins: replaced?.origins }
+  const putKey = () => saveResource('/v1/secrets/{name}', { params, body: key }, replaced)
   if (replaced) {
+    // A new key leaves the provider's tag as it is, so the secret is compared before anything is saved.
+    await reconcile('/v1/secrets/{name}', params, key, seenKey!)
     // The old key cannot be restored, so it is replaced only after the provider was accepted.
     const saved = await put({ ...body, apiKeySecret: replaced.name })
     await putKey()

@@ -1,6 +1,6 @@
 import { Link, useNavigate } from '@tanstack/react-router'
 import { useId, useRef, useState } from 'react'
-import { requireNew } from '../api/lists'
+import { useSeen, type Seen } from '../api/save'
 import { DialogForm } from '../forms/dialogs'
 import { CheckInput, MoreFields, TextInput } from '../forms/inputs'
 import { parseName } from '../ui/formValues'
@@ -46,10 +46,12 @@ function Exported({ report: { cases, pseudonyms, replaced: values, warnings } }:
 }
 
 /** Creates a suite from a folder, or replaces the content of `suite`. */
-export function ImportForm({ suite }: { suite?: string }) {
+export function ImportForm({ suite: shown }: { suite?: { name: string } }) {
+  const seen = useSeen(shown)
+  const suite = seen?.name
   const navigate = useNavigate()
   const id = useId()
-  const created = useRef('')
+  const imported = useRef(new Map<string, Seen>())
   const [folder, setFolder] = useState<File[]>([])
   const [typed, setTyped] = useState<string>()
   const [replace, setReplace] = useState(false)
@@ -57,9 +59,8 @@ export function ImportForm({ suite }: { suite?: string }) {
   const send = async () => {
     if (folder.length === 0) throw new Error('Choose the folder of an exported suite.')
     const target = parseName('Name', name)
-    // A large import that failed halfway has created the suite, and a second try must be able to replace it.
-    if (!suite && target !== created.current) await requireNew('/v1/suites', 'suite', target)
-    return { name: target, warnings: await importSuite(target, folder, replace, () => { created.current = target }) }
+    // A large import that failed halfway has changed the suite, and a second try must be able to replace it.
+    return { name: target, warnings: await importSuite(target, folder, replace, imported.current.get(target) ?? seen, (stored) => imported.current.set(target, stored)) }
   }
   return (
     <DialogForm title={suite ? `Import into ${suite}` : 'Import a suite'} act="Import" send={send}

@@ -54,7 +54,7 @@ export default function SuitePage() {
           <p>The suite, its {countOf(suite.cases, 'case')} and its evaluations are deleted permanently.</p>
         </ActionDialog>
       )}
-      {mayWrite && <DialogButton button="Import …"><ImportForm suite={name} /></DialogButton>}
+      {mayWrite && <DialogButton button="Import …"><ImportForm suite={suite} /></DialogButton>}
       {may('suite:export') && suite.cases > 0 && <DialogButton button="Export …" look="plain"><ExportForm suite={name} /></DialogButton>}
       {may('suite:evaluate') && suite.cases > 0 && <EvaluateButton suite={suite} />}
     </>}>

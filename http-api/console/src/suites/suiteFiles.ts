@@ -1,4 +1,5 @@
 import { gateway, unwrap } from '../api/gateway'
+import { asSeen, isStale, precondition, type Seen } from '../api/save'
 import { download } from '../ui/download'
 import { toBatches } from './batches'
 import { zip } from './zip'
@@ -22,15 +23,19 @@ export async function exportSuite(name: string, rules: { keep: string[]; replace
   return { ...report, cases: files.length - 1 }
 }
 
-/** Sends the files' bytes, so that the gateway detects their encoding. `onStored` runs after each request that succeeds. Returns the warnings. */
-export async function importSuite(name: string, folder: File[], replace: boolean, onStored: () => void): Promise<string[]> {
+/** Sends the files' bytes, so that the gateway detects their encoding. `onStored` receives the suite after each request that succeeds. Returns the warnings. */
+export async function importSuite(name: string, folder: File[], replace: boolean, seen: Seen | undefined, onStored: (suite: Seen) => void): Promise<string[]> {
   const warnings: string[] = []
   const batches = toBatches(folder)
   for (const [i, batch] of batches.entries()) {
     const files = await Promise.all(batch.map(async ({ path, file }) => ({ path, base64: await toBase64(file) })))
-    const suite = await unwrap(gateway.POST('/v1/suites/{name}/import', { params: { path: { name } }, body: { files, append: i > 0, more: i < batches.length - 1, replace } }))
+    const suite = await unwrap(gateway.POST('/v1/suites/{name}/import', { params: { path: { name } }, body: { files, append: i > 0, more: i < batches.length - 1, replace }, headers: precondition(seen) })).catch((error: unknown) => {
+      if (!isStale(error)) throw error
+      throw new Error(seen ? 'Somebody else has changed the suite or its cases in the meantime. Reload the page to see that change before you replace it.' : `“${name}” already exists. Choose another name.`)
+    })
     warnings.push(...suite.warnings ?? [])
-    onStored()
+    seen = asSeen(suite)
+    onStored(seen)
   }
   return warnings
 }

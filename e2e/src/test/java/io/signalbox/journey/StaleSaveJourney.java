@@ -206,6 +206,55 @@ class StaleSaveJourney {
   }
 
   @Test
+  void aVersionThatIsPublishedDuringADeletionRemainsAndFailsNothing() throws Exception {
+    String path = "/v1/workflows/shop/long";
+    for (int i = 0; i < 12; i++) {
+      admin.post("/v1/workflows", WORKFLOW.formatted("long", "1.0." + i)).expect(201);
+    }
+    String seen = tagOf(admin.get(path));
+
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      var deletion = threads.submit(() -> admin.send("DELETE", path, "", IF_MATCH, seen));
+      while (!deletion.isDone() && admin.get(path + "/1.0.0").status() == 200) {
+        Thread.onSpinWait();
+      }
+      admin.post("/v1/workflows", WORKFLOW.formatted("long", "2.0.0")).expect(201);
+      deletion.get().expect(204);
+    }
+    assertThat(admin.get(path).json().findValuesAsText("version")).containsExactly("2.0.0");
+  }
+
+  @Test
+  void aRefusedSaveDoesNotTakeTheName() throws Exception {
+    assertStale(save("PUT", "/v1/suites/unused", "{}", IF_MATCH, "*"));
+    assertStale(save("PUT", "/v1/knowledge/unused", "{}", IF_MATCH, "*"));
+    assertStale(save("PUT", "/v1/agents/unused/draft", AGENT.formatted("Clerk"), IF_MATCH, "*"));
+
+    for (String kind : List.of("suite", "knowledge", "agent")) {
+      admin.get("/v1/owners/" + kind + "/unused").expect(404);
+      admin.get("/v1/owners/" + kind + "/base").expect(200);
+    }
+  }
+
+  @Test
+  void anImportOrADeletionDestroysNoCaseThatWasNotSeen() throws Exception {
+    String path = "/v1/suites/growing";
+    String seen = tagOf(admin.put(path, "{}"));
+    ObjectNode files = (ObjectNode) admin.post(path + "/export", "{}").expect(200).json();
+    String body = files.retain("files").put("replace", true).toString();
+    admin.post(path + "/cases", "sessions: [base/s]").expect(200);
+
+    assertStale(admin.post(path + "/import", body, IF_MATCH, seen));
+    assertStale(admin.post(path + "/import", body, IF_NONE_MATCH, "*"));
+    assertStale(admin.send("DELETE", path, "", IF_MATCH, seen));
+    assertThat(admin.get(path).json().path("cases").asInt()).isOne();
+
+    String imported = tagOf(admin.post(path + "/import", body, IF_MATCH, tagOf(admin.get(path))));
+    assertThat(admin.get(path).json().path("cases").asInt()).isZero();
+    admin.send("DELETE", path, "", IF_MATCH, imported).expect(204);
+  }
+
+  @Test
   void aRollbackReplacesOnlyTheVersionThatWasSeen() throws Exception {
     String path = "/v1/agents/restored";
     String seen = tagOf(admin.put(path, AGENT.formatted("First")));

@@ -2679,6 +2679,7 @@ paths:
       summary: Import a suite from files
       description: "Creates the suite from exported files, or replaces it. Nothing is stored if a file is refused. The codes are `suite_file_damaged`, `suite_file_foreign` and `suite_file_newer`."
       tags: [suites]
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       requestBody:
         required: true
         content:
@@ -2696,7 +2697,7 @@ paths:
                 append: {type: boolean, description: "The files are remaining case files of an import that said `more`."}
                 replace: {type: boolean, description: Allows replacing a suite that has cases which were saved on this gateway.}
       responses:
-        "200": {description: The suite., content: {application/json: {schema: {$ref: "#/components/schemas/Suite"}}}}
+        "200": {description: The suite., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Suite"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/suites/{name}/evaluations:
     parameters: [{$ref: "#/components/parameters/Name"}]

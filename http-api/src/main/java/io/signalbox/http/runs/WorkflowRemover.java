@@ -5,6 +5,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.precondition.Precondition;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.util.List;
 import java.util.Optional;
@@ -25,9 +26,15 @@ public record WorkflowRemover(ModuleClients modules, String tenant, String names
       throw ProblemException.notFound("There is no workflow " + namespace + "/" + name + ".")
           .withCode(ErrorCode.WORKFLOW_NOT_FOUND);
     }
-    for (String version : versions.reversed()) {
-      Blocking.await(modules.catalog().workflows().delete(tenant, namespace, name, version));
-    }
+    // Only the first deletion is conditional, so that none precedes a 412. A version that is
+    // published later is not in the list, and remains.
+    delete(versions.getLast());
+    ScopedValue.where(Precondition.CURRENT, Precondition.NONE)
+        .run(() -> versions.reversed().stream().skip(1).forEach(this::delete));
+  }
+
+  private void delete(String version) {
+    Blocking.await(modules.catalog().workflows().delete(tenant, namespace, name, version));
   }
 
   private Catalog.Page loadPage(Optional<String> cursor) {

@@ -460,7 +460,15 @@ record CatalogClient(
 
   @Override
   public CompletionStage<?> claim(ResourceId id) {
-    return run(it -> it.withoutEntry().change(caller.orElseThrow().tenant(), id, _ -> id));
+    return run(
+        operation -> {
+          // A change with If-Match creates nothing, and must not take the name if it is refused.
+          if (operation.precondition().ifMatch().isPresent()) {
+            operation.requireChangeable(id);
+            return id;
+          }
+          return operation.withoutEntry().change(caller.orElseThrow().tenant(), id, _ -> id);
+        });
   }
 
   @Override

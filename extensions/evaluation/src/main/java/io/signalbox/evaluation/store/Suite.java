@@ -30,8 +30,11 @@ public record Suite(
     requiredBy = List.copyOf(requiredBy);
   }
 
-  /** Returns the entity tag of the definition. Each case has its own. */
+  /**
+   * Returns the entity tag of the suite. It covers the cases, because a deletion or an import
+   * destroys them.
+   */
   public String etag() {
-    return Precondition.tagOf(description, checks, rules.toJson());
+    return Precondition.tagOf(description, checks, rules.toJson(), revision);
   }
 }

@@ -245,6 +245,7 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
     change(
         tenant,
         connection -> {
+          checkSuite(connection, tenant, suite);
           SuiteCaseTable cases = cases(connection, tenant);
           List<SuiteCase> before = cases.query("suite = ?", suite);
           if (!imported.mayReplaceSaved() && !before.stream().allMatch(SuiteStore::isImported)) {
@@ -278,6 +279,7 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
     change(
         tenant,
         connection -> {
+          checkSuite(connection, tenant, suite);
           SuiteCaseTable cases = cases(connection, tenant);
           for (NewSuiteCase it : imported) {
             if (cases

@@ -16,6 +16,7 @@ import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.core.Urgency;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.Base64;
 import java.util.List;
@@ -36,7 +37,8 @@ public record SuiteFileRoutes(
         HttpEndpoint.post(SuiteRoutes.SUITE + "/export", Urgency.ORDINARY, this::export)
             .requires("suite:export", OwnerRule.DEFINITION),
         HttpEndpoint.post(SuiteRoutes.SUITE + "/import", Urgency.ORDINARY, this::importFiles)
-            .requires("suite:write", OwnerRule.DEFINITION_IMPORT));
+            .requires("suite:write", OwnerRule.DEFINITION_IMPORT)
+            .conditional(ResourceId.SUITE));
   }
 
   private ApiResponse export(ApiCall call) {
@@ -110,7 +112,7 @@ public record SuiteFileRoutes(
           .findEmptiness(imported)
           .ifPresent(it -> response.withArrayProperty("warnings").add(saved.name() + ": " + it));
     }
-    return ApiResponse.ok(response);
+    return ApiResponse.ok(response).withEtag(imported.etag());
   }
 
   private void validate(ApiCall call, Stream<JsonNode> checks, List<NewSuiteCase> cases) {
