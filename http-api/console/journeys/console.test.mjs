@@ -1,12 +1,15 @@
 // Tests the console in a real browser against a running gateway. `./signalbox test console` runs this file.
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
+import { dailyJourneys } from './daily.mjs'
 import { editorJourneys } from './editor.mjs'
 import { evaluationJourneys } from './evaluations.mjs'
 import { formJourneys } from './forms.mjs'
+import { apologyJourneys } from './apology.mjs'
 import { approvalJourneys } from './approvals.mjs'
 import { keyboard, mouse } from './input.mjs'
 import { linkJourneys } from './links.mjs'
+import { listJourneys } from './lists.mjs'
 import { pageJourneys } from './pages.mjs'
 import { administrationJourneys } from './administration.mjs'
 import { connectionJourneys } from './connections.mjs'
@@ -14,6 +17,7 @@ import { conversationJourneys } from './conversations.mjs'
 import { crewJourneys } from './crews.mjs'
 import { replayJourneys } from './replays.mjs'
 import { crashJourneys, runJourneys } from './runs.mjs'
+import { savingJourneys } from './saving.mjs'
 import { suiteJourneys } from './suites.mjs'
 import { teamJourneys } from './teams.mjs'
 import { toolJourneys } from './tools.mjs'
@@ -59,7 +63,7 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
 
   // Each of these runs in one tier.
   const groups = long
-    ? [[crashJourneys, keyboard], [suiteJourneys, mouse], [evaluationJourneys, keyboard], [administrationJourneys, keyboard], [formJourneys, mouse], [connectionJourneys, mouse], [teamJourneys, mouse]]
-    : [[toolJourneys, mouse], [crewJourneys, keyboard], [conversationJourneys, keyboard]]
+    ? [[crashJourneys, keyboard], [suiteJourneys, mouse], [evaluationJourneys, keyboard], [administrationJourneys, keyboard], [formJourneys, mouse], [apologyJourneys, mouse], [connectionJourneys, mouse], [teamJourneys, mouse], [dailyJourneys, mouse]]
+    : [[toolJourneys, mouse], [savingJourneys, mouse], [crewJourneys, keyboard], [conversationJourneys, keyboard], [listJourneys, mouse]]
   for (const [journeys, user] of groups) for (const [title, journey] of Object.entries(journeys)) go(title, journey, user)
 })

@@ -2,6 +2,7 @@ import { useQuery, useSuspenseQuery } from '@tanstack/react-query'
 import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router'
 import { lazy, Suspense, useState } from 'react'
 import { randomId, gateway, unwrap, read, type Schemas } from '../api/gateway'
+import { deleteResource } from '../api/save'
 import { useViewer } from '../api/viewer'
 import { liveQuery } from '../drafts/api'
 import { ActionDialog } from '../forms/ActionDialog'
@@ -38,7 +39,7 @@ export default function AgentPage() {
   const [saved, setSaved] = useState<unknown>()
   return (
     <Page title={heading(name)} lead={agent ? [agent.role, agent.goal].filter(Boolean).join('. ') || agent.model : 'This agent is not live, so it cannot receive messages.'} actions={agent && !isUseOnly(agent) && <>
-      <DeleteDialog kind="agent" name={name} done={() => go({ to: '/agents' })} remove={() => unwrap(gateway.DELETE('/v1/agents/{name}', { params: { path: { name } } }))} />
+      <DeleteDialog kind="agent" name={name} done={() => go({ to: '/agents' })} resource={agent} remove={(seen) => deleteResource('/v1/agents/{name}', { params: { path: { name } } }, seen)} />
       <ShareButton {...owner} ownership={agent.ownership} />
       <ButtonLink look="quiet" href={`/agents/${name}/versions`}>Versions</ButtonLink>
       <AgentForm agent={agent} done={setSaved} />
@@ -68,7 +69,12 @@ function LiveAgent({ agent }: { agent: Agent }) {
       <Chat key={JSON.stringify([now, query])} agent={name} session={now} open={open} />
       <div>
         {now && !isReplay && <Mailbox agent={name} session={now} />}
-        <h2>Tool permissions</h2>
+        <h2>Instructions</h2>
+        {agent.instructions
+          // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- The keyboard must be able to scroll long instructions.
+          ? <section className={css.instructions} tabIndex={0} aria-label="Instructions">{agent.instructions}</section>
+          : <p className={css.none}>{isUseOnly(agent) ? 'Only the agent’s team sees its instructions.' : 'This agent has no instructions. Select “Edit” to add them.'}</p>}
+        <h2 className={css.next}>Tool permissions</h2>
         {isUseOnly(agent) ? <p className={css.none}>Only the agent’s team sees its tools.</p> : <ToolPermissions key={name} agent={agent} />}
         <AgentSpending agent={name} />
         <h2 className={css.next}>Sessions</h2>

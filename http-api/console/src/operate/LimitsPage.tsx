@@ -4,6 +4,7 @@ import { useState } from 'react'
 import { gateway, unwrap } from '../api/gateway'
 import { wholeList } from '../api/lists'
 import { usePermissions } from '../api/permissions'
+import { deleteResource } from '../api/save'
 import { ActionDialog } from '../forms/ActionDialog'
 import { DialogButton } from '../forms/dialogs'
 import { name } from '../pages/decision'
@@ -15,7 +16,7 @@ import { useLongList } from '../ui/useLongList'
 import { BudgetBalance } from '../usage/BudgetBalance'
 import { BudgetCorrectionForm } from './BudgetCorrectionForm'
 import { BudgetForm } from './BudgetForm'
-import { describeLimits, describeScope } from './budgets'
+import { budgetTitle, describeLimits, describeScope } from './budgets'
 import { useLocalToolNames } from './localTools'
 import { usePages } from './usePages'
 import { useScopeChoices } from './useScopeChoices'
@@ -69,7 +70,7 @@ function Budgets() {
       {budgets.search}
       <Table label="Budgets" rows={budgets.rows} of={(budget) => budget.name!} more={budgets.more}
         empty={all.length > 0 ? 'No budget matches this search.' : 'No budgets yet, so spending is unlimited. Select “New budget” to set a limit.'} columns={[
-          { name: 'Name', wraps: true, show: (budget) => budget.name },
+          { name: 'Name', wraps: true, show: (budget) => budgetTitle(budget.name!) },
           { name: 'Scope', show: ({ scope }) => describeScope(scope) },
           { name: 'Limit', show: describeLimits },
           { name: 'Balance', show: (budget) => <>
@@ -80,7 +81,7 @@ function Budgets() {
           { name: 'Actions', acts: true, show: (budget) => budget.source === 'team' ? <Link to="/teams/$name" params={{ name: budget.name!.split(':')[1]! }}>Open the team</Link> : mayWrite && <>
             <DialogButton button="Edit …"><BudgetForm budget={budget} done={setSaved} /></DialogButton>
             <ActionDialog button="Delete …" title={`Delete ${budget.name}?`} act="Delete" stop
-              send={() => unwrap(gateway.DELETE('/v1/budgets/{name}', { params: { path: { name: budget.name! } } }))}>
+              resource={budget} send={(_, seen) => deleteResource('/v1/budgets/{name}', { params: { path: { name: budget.name! } } }, seen)}>
               <p>Its calls are then no longer limited, and the usage that it has counted is discarded.</p>
             </ActionDialog>
           </> },

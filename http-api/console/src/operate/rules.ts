@@ -1,4 +1,6 @@
-import { randomId, gateway, unwrap, type Schemas } from '../api/gateway'
+import { useQuery } from '@tanstack/react-query'
+import { ApiError, randomId, read, type Schemas } from '../api/gateway'
+import { saveResource, type Seen } from '../api/save'
 import { type Field, type FormValues } from '../forms/ActionDialog'
 import { useApproverChoices, useChannelChoices, useNameChoices } from '../forms/useChoices'
 import { splitList } from '../ui/formValues'
@@ -9,13 +11,23 @@ type Rule = Policy['rules'][number]
 
 export const EFFECTS = { allow: { state: 'done', word: 'Allowed' }, ask: { state: 'asks', word: 'Requires approval' }, deny: { state: 'failed', word: 'Denied' } } as const
 
-export const savePolicy = ({ name, team, description, mode, facts, rules }: Policy) => unwrap(gateway.PUT('/v1/policies/{name}', { params: { path: { name: name! } }, body: { team, description, mode, facts, rules } }))
+export const savePolicy = ({ name, team, description, mode, facts, rules }: Policy, seen: Seen | undefined) => saveResource('/v1/policies/{name}', { params: { path: { name: name! } }, body: { team, description, mode, facts, rules } }, seen).catch(pointAtRuleFields)
+
+/** A form holds one rule, so an error about `/rules/2/when` belongs beside its field `when`. */
+function pointAtRuleFields(error: unknown): never {
+  if (!(error instanceof ApiError)) throw error
+  error.problem.errors?.forEach((each) => { each.pointer = each.pointer.replace(/^\/rules\/\d+(?=\/)/, '') })
+  throw error
+}
 
 /** Returns a function that lists the form fields of a rule, with the tools and approvers to choose from. A team's rule cannot allow. */
 export function useRuleFields(team?: string): (rule?: Rule) => Field[] {
-  const tools = useNameChoices('/v1/tools')
+  const listed = useNameChoices('/v1/tools')
+  // A lead may be unable to list tools, but can read which of them the team has.
+  const ofTeam = useQuery({ ...read('/v1/teams/{name}', { path: { name: team ?? '' } }), enabled: !!team }).data?.tools ?? []
+  const tools = [...ofTeam.filter((tool) => !listed.some(({ value }) => value === tool)), ...listed]
   const localTools = useLocalToolNames()
-  const approvers = useApproverChoices()
+  const approvers = useApproverChoices().map((value) => ({ value, description: value === 'role:owner:lead' ? 'A lead of the team that makes the call' : undefined }))
   const channels = useChannelChoices()
   const effects = Object.entries(EFFECTS).filter(([value]) => !team || value !== 'allow').map(([value, { word }]) => ({ value, label: word }))
   const picker = { multiple: true, allowCustom: true }

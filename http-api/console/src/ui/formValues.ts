@@ -11,6 +11,15 @@ export function parseAmount(label: string, text: string, form: 'decimal' | 'whol
 /** Formats a number for a field, without an exponent. */
 export const amountText = (amount: number | undefined): string => amount?.toLocaleString('en', { useGrouping: false, maximumFractionDigits: 12 }) ?? ''
 
+/** Derives the name of a resource from ordinary words: "Order helper" becomes `order-helper`. A valid name stays as it is. */
+export function toIdentifier(text: string): string {
+  const name = text.trim()
+  if (/^[A-Za-z0-9._-]*$/.test(name)) return name
+  const plain = name.toLowerCase().replaceAll('ß', 'ss').normalize('NFKD').replace(/[\p{M}'’]/gu, '')
+  // Dropping the letters of another script would give a name that nobody meant, so the gateway refuses such a name.
+  return plain.replace(/[^\p{L}\p{N}._]+/gu, '-').replace(/^-|-$/g, '') || name
+}
+
 /** Returns the text as the name of a resource, or throws an error that states the rule. */
 export function parseName(label: string, text: string): string {
   const name = text.trim()
@@ -25,7 +34,7 @@ export function freeName(base: string, taken: readonly (string | undefined)[]): 
   return name
 }
 
-const READ_ONLY = ['name', 'version', 'digest', 'createdAt', 'warnings', 'source', 'shadowed', 'usage', 'unpricedModels']
+const READ_ONLY = ['name', 'version', 'digest', 'createdAt', 'warnings', 'source', 'shadowed', 'usage', 'unpricedModels', 'etag']
 
 /** Returns a stored resource without the fields that the gateway adds. A form saves on top of it, which keeps the fields that it does not show. */
 export const definitionOf = <T extends object>(stored: T | undefined): Partial<T> =>
@@ -43,7 +52,7 @@ export function json(text: string): unknown {
 
 export const splitList = (text: string) => text.split(/[\n,]/).map((part) => part.trim()).filter(Boolean)
 
-const ADDED = ['name', 'version', 'digest', 'createdAt', 'health']
+const ADDED = ['name', 'version', 'digest', 'createdAt', 'health', 'etag']
 
 /** Formats a resource as editable JSON, without the fields that the gateway adds. */
 export const editable = (kept: object) => formatExactJson(Object.fromEntries(Object.entries(kept).filter(([key]) => !ADDED.includes(key))), 2)

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * <p>Messages and journal rows carry a code as its {@link #id()}, so that a node can read a code
  * that a newer node has added. The page docs/reference/errors.md is generated from this type.
  *
- * <p>Longer than 600 lines because it is one table.
+ * <p>This file is longer than 600 lines because it is the one list of all codes.
  */
 public enum ErrorCode {
   MALFORMED_REQUEST(
@@ -54,6 +54,10 @@ public enum ErrorCode {
       Category.REQUESTS,
       "The request conflicts with the current state of the resource.",
       "Read the resource again and adapt the request."),
+  PRECONDITION_FAILED(
+      Category.REQUESTS,
+      "The stored resource is not the version that `If-Match` or `If-None-Match` asks for.",
+      "Read the resource again, and repeat the change with its new `ETag`."),
   LIMIT_EXCEEDED(
       Category.REQUESTS,
       "A configured limit on a size, a count or a nesting depth is exceeded.",
@@ -149,8 +153,8 @@ public enum ErrorCode {
       "Check the job name. The first call creates a job."),
   MODEL_NOT_FOUND(
       Category.MISSING,
-      "The model, its provider or the model route does not exist.",
-      "Name a configured route, or write `provider/model`."),
+      "The model, its provider or the model route does not exist, or the provider has retired the model.",
+      "Choose a configured route, or a model that its provider still offers. If this model worked before, the provider has probably retired it, and a retry with it fails again."),
   PREVIOUS_RESPONSE_NOT_FOUND(
       Category.MISSING,
       "The earlier response that the request refers to does not exist for this caller.",
@@ -581,6 +585,7 @@ public enum ErrorCode {
       case 404 -> NOT_FOUND;
       case 405 -> METHOD_NOT_ALLOWED;
       case 409 -> CONFLICT;
+      case 412 -> PRECONDITION_FAILED;
       case 413 -> REQUEST_TOO_LARGE;
       case 415 -> UNSUPPORTED_MEDIA_TYPE;
       case 422 -> INVALID_REQUEST;

@@ -7,6 +7,9 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.paging.ListRequest;
+import io.signalbox.protocol.paging.ListTotal;
+import io.signalbox.protocol.precondition.Precondition;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.concurrent.ClientPolicy;
@@ -15,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -27,7 +31,19 @@ public interface Views {
   Views withPolicy(ClientPolicy policy);
 
   /** Lists the runs that match the filter, newest first. */
-  CompletionStage<Page<RunRow>> listRuns(RunFilter filter, int limit, Optional<String> cursor);
+  default CompletionStage<Page<RunRow>> listRuns(
+      RunFilter filter, int limit, Optional<String> cursor) {
+    return listRuns(filter, List.of("*"), ListRequest.of(limit, cursor));
+  }
+
+  /**
+   * Lists and counts the runs that match the filter, by {@code startedAt}, {@code duration} or
+   * {@code costMicros}.
+   *
+   * @param namespaces the patterns of the only namespaces to list
+   */
+  CompletionStage<Page<RunRow>> listRuns(
+      RunFilter filter, List<String> namespaces, ListRequest page);
 
   /**
    * Lists the approvals of the runs that a principal may read and those that ask it, newest first.
@@ -79,6 +95,10 @@ public interface Views {
    */
   CompletionStage<Page<ScheduleRow>> listSchedules(
       String tenant, Optional<List<String>> workflows, int limit, Optional<String> cursor);
+
+  /** Returns the latest runs of each schedule that the caller may list, newest first. */
+  CompletionStage<Map<WorkflowRef, List<ScheduledRun>>> listScheduledRuns(
+      String tenant, Visibility visibility, List<WorkflowRef> schedules);
 
   /** Lists an agent's sessions, most recently active first. */
   CompletionStage<Sessions> listSessions(SessionFilter filter, int limit, Optional<String> cursor);
@@ -158,7 +178,15 @@ public interface Views {
       boolean withReplays) {}
 
   /** A page of a list, and the ids of the items that could not be read. */
-  record Page<T>(List<T> items, Optional<String> nextCursor, List<String> unreadable) {
+  record Page<T>(
+      List<T> items,
+      Optional<String> nextCursor,
+      List<String> unreadable,
+      Optional<ListTotal> total) {
+    public Page(List<T> items, Optional<String> nextCursor, List<String> unreadable) {
+      this(items, nextCursor, unreadable, Optional.empty());
+    }
+
     public Page {
       items = List.copyOf(items);
       unreadable = List.copyOf(unreadable);
@@ -257,6 +285,11 @@ public interface Views {
     public Search {
       query = Map.copyOf(query);
     }
+
+    /** Returns the entity tag of this version. */
+    public String etag() {
+      return Precondition.tagOf(title, new TreeMap<>(query));
+    }
   }
 
   /**
@@ -294,6 +327,7 @@ public interface Views {
    * @param lastAt the scheduled time of the last start, whose run is {@code lastRun}
    * @param runsFor the person who deployed it, or the principal that has adopted it
    * @param pausedAt the time at which an offboarding paused it
+   * @param pause present while a user has paused it
    */
   record ScheduleRow(
       WorkflowRef workflow,
@@ -303,7 +337,18 @@ public interface Views {
       Optional<Instant> lastAt,
       Optional<String> lastRun,
       Optional<String> runsFor,
-      Optional<Instant> pausedAt) {}
+      Optional<Instant> pausedAt,
+      Optional<SchedulePause> pause) {}
+
+  /** The time at which a principal paused a schedule. */
+  record SchedulePause(Instant at, String by) {}
+
+  /** A run that a schedule has started. */
+  record ScheduledRun(String id, String status, Instant startedAt, List<String> waitingFor) {
+    public ScheduledRun {
+      waitingFor = List.copyOf(waitingFor);
+    }
+  }
 
   /**
    * One event of a run's history.

@@ -36,6 +36,7 @@ import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.mcp.McpServerDefinition;
 import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.policy.Policy;
+import io.signalbox.protocol.precondition.Precondition;
 import io.signalbox.protocol.reference.ReferenceGraph;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.run.RepeatGrants;
@@ -172,12 +173,14 @@ record CatalogClient(
   private CompletionStage<CatalogOperation> begin() {
     Database database = mode instanceof Trial ? node.database.withoutCommits() : node.database;
     AuditOutbox.ChangeEntry entry = AuditOutbox.currentEntry();
+    Precondition precondition = Precondition.current();
     if (caller.isEmpty()) {
-      return completedStage(new CatalogOperation(node, database, Optional.empty(), entry));
+      return completedStage(
+          new CatalogOperation(node, database, Optional.empty(), entry, precondition));
     }
     return node.ownersAfterAdoption(caller.get().tenant(), caller)
         .thenApply(owners -> Optional.of(new OwnerGuard(caller.get(), owners)))
-        .thenApply(guard -> new CatalogOperation(node, database, guard, entry));
+        .thenApply(guard -> new CatalogOperation(node, database, guard, entry, precondition));
   }
 
   @Override
@@ -457,7 +460,15 @@ record CatalogClient(
 
   @Override
   public CompletionStage<?> claim(ResourceId id) {
-    return run(it -> it.withoutEntry().change(caller.orElseThrow().tenant(), id, _ -> id));
+    return run(
+        operation -> {
+          // A change with If-Match creates nothing, and must not take the name if it is refused.
+          if (operation.precondition().ifMatch().isPresent()) {
+            operation.requireChangeable(id);
+            return id;
+          }
+          return operation.withoutEntry().change(caller.orElseThrow().tenant(), id, _ -> id);
+        });
   }
 
   @Override
@@ -538,7 +549,7 @@ record CatalogClient(
       if (unchanged.isEmpty() && !kind.equals(Team.KIND)) {
         return ResourceRepository.put(connection, tenant, kind, name, body);
       }
-      ResourceRepository.lock(connection, tenant, kind, "", name);
+      ResourceRepository.lockAndCheck(connection, tenant, kind, "", name);
       Optional<CatalogResource> stored =
           ResourceRepository.findLatest(connection, tenant, kind, "", name);
       if (unchanged.stream()

@@ -27,6 +27,7 @@ import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.outage.DatabaseOutage;
+import io.signalbox.protocol.precondition.Precondition;
 import io.signalbox.protocol.reference.ReferenceExtractor;
 import io.signalbox.protocol.reference.ReferenceGraph;
 import io.signalbox.protocol.reference.ResourceId;
@@ -230,7 +231,8 @@ public final class NodeCatalog {
   }
 
   private void adopt(String tenant, Map<ResourceId, Ownership> adopted) {
-    new CatalogOperation(this, database, Optional.empty(), AuditOutbox.ChangeEntry.NONE)
+    new CatalogOperation(
+            this, database, Optional.empty(), AuditOutbox.ChangeEntry.NONE, Precondition.NONE)
         .change(tenant, it -> DefinitionAdoption.store(it, tenant, adopted));
   }
 

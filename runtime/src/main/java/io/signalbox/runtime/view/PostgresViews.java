@@ -13,6 +13,8 @@ import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.paging.ListRequest;
+import io.signalbox.protocol.precondition.Precondition;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.Usage;
@@ -75,8 +77,8 @@ public record PostgresViews(
 
   @Override
   public CompletionStage<Page<RunRow>> listRuns(
-      RunFilter filter, int limit, Optional<String> cursor) {
-    return query(filter.tenant(), it -> RunListQuery.page(it, filter, limit, cursor));
+      RunFilter filter, List<String> namespaces, ListRequest page) {
+    return query(filter.tenant(), it -> RunListQuery.page(it, filter, namespaces, page));
   }
 
   @Override
@@ -147,12 +149,20 @@ public record PostgresViews(
     PageQuery page = new PageQuery("schedule", "created_at", tenant);
     workflows.ifPresent(it -> page.where("id = any (?)", it));
     String columns =
-        "namespace, name, version, kind, expression, case when paused_at is null then next_at end as next_at, last_at, last_run, paused_at, "
+        "namespace, name, version, kind, expression, case when "
+            + ScheduleTable.IS_ACTIVE
+            + " then next_at end as next_at, last_at, last_run, paused_at, user_paused_at, user_paused_by, "
             + ScheduleTable.PERSON
             + " as runs_for";
     return query(
         tenant,
         it -> page.read(it, columns, limit, cursor, PostgresViews::readSchedule, Page::new));
+  }
+
+  @Override
+  public CompletionStage<Map<WorkflowRef, List<ScheduledRun>>> listScheduledRuns(
+      String tenant, Visibility visibility, List<WorkflowRef> schedules) {
+    return query(tenant, it -> RunListQuery.ofSchedules(it, tenant, visibility, schedules));
   }
 
   @Override
@@ -168,13 +178,18 @@ public record PostgresViews(
 
   @Override
   public CompletionStage<?> saveSearch(Principal by, Search search) {
+    Precondition precondition = Precondition.current();
     return query(
-        by.tenant(), AuditOutbox.withEntry(it -> new SavedSearchTable(it, by).save(search)));
+        by.tenant(),
+        AuditOutbox.withEntry(it -> new SavedSearchTable(it, by).save(search, precondition)));
   }
 
   @Override
   public CompletionStage<?> deleteSearch(Principal by, String id) {
-    return query(by.tenant(), AuditOutbox.withEntry(it -> new SavedSearchTable(it, by).delete(id)));
+    Precondition precondition = Precondition.current();
+    return query(
+        by.tenant(),
+        AuditOutbox.withEntry(it -> new SavedSearchTable(it, by).delete(id, precondition)));
   }
 
   @Override
@@ -243,7 +258,8 @@ public record PostgresViews(
         Sql.optionalInstant(row, "last_at"),
         Sql.optionalText(row, "last_run"),
         Sql.optionalText(row, "runs_for"),
-        Sql.optionalInstant(row, "paused_at"));
+        Sql.optionalInstant(row, "paused_at"),
+        ScheduleTable.readPause(row));
   }
 
   private Events readHistory(Connection connection, RunId run, long after, int limit)
@@ -393,9 +409,7 @@ public record PostgresViews(
                   new ApprovalInbox.Query(
                       ApprovalInbox.Folder.WAITING,
                       "",
-                      false,
-                      PageQuery.MAX_SIZE,
-                      Optional.empty()))
+                      ListRequest.of(PageQuery.MAX_SIZE, Optional.empty())))
               .page()
               .items()
               .size();
@@ -474,7 +488,8 @@ public record PostgresViews(
           "select * from saved_search where tenant = ? and principal = ? order by title, id");
     }
 
-    List<Search> save(Search search) throws SQLException {
+    List<Search> save(Search search, Precondition precondition) throws SQLException {
+      lockAndCheck(search.id(), precondition);
       if (list().stream().filter(it -> !it.id().equals(search.id())).count() >= MAX_PER_PRINCIPAL) {
         throw RefusalException.conflict(
                 "You can save at most " + MAX_PER_PRINCIPAL + " searches. Delete one first.")
@@ -489,7 +504,15 @@ public record PostgresViews(
       return query(sql, search.id(), search.title(), ViewRows.toJson(search.query()));
     }
 
-    List<Search> delete(String id) throws SQLException {
+    private void lockAndCheck(String id, Precondition precondition) throws SQLException {
+      Sql.lock(connection, by.tenant(), Precondition.SEARCH, OwnedNames.key(by.owner()));
+      precondition.check(
+          Precondition.SEARCH,
+          () -> list().stream().filter(it -> it.id().equals(id)).findAny().map(Search::etag));
+    }
+
+    List<Search> delete(String id, Precondition precondition) throws SQLException {
+      lockAndCheck(id, precondition);
       return query(
           "delete from saved_search where tenant = ? and principal = ? and id = ? returning *", id);
     }

@@ -2,6 +2,7 @@ package io.signalbox.evaluation.store;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.precondition.Precondition;
 import java.time.Instant;
 import java.util.List;
 
@@ -27,5 +28,13 @@ public record Suite(
 
   public Suite {
     requiredBy = List.copyOf(requiredBy);
+  }
+
+  /**
+   * Returns the entity tag of the suite. It covers the cases, because a deletion or an import
+   * destroys them.
+   */
+  public String etag() {
+    return Precondition.tagOf(description, checks, rules.toJson(), revision);
   }
 }

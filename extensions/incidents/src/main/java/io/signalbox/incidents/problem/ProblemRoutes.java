@@ -8,6 +8,7 @@ import io.signalbox.extension.ExtensionContext;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
@@ -26,6 +27,9 @@ import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.outage.NodeClock;
+import io.signalbox.protocol.paging.ListRequest;
+import io.signalbox.protocol.paging.ListTotal;
+import io.signalbox.protocol.precondition.Precondition;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
@@ -56,6 +60,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProblemRoutes {
   private static final String READ = "run:read";
   private static final String CHANGE = "run:retry";
+  private static final String KIND = "problem";
   private static final int MAX_QUERIES = 4;
   private static final int SHOWN_CUSTOMERS = 100;
   private static final int MAX_DISMISSED = 1_000;
@@ -72,6 +77,7 @@ public final class ProblemRoutes {
       @JsonUnwrapped Problem problem,
       ProblemQuery.Chart chart,
       Optional<List<JsonDifference>> diff,
+      Optional<CacheLoss> lostCache,
       Optional<String> failedRun,
       Optional<String> goodRun,
       ProblemQuery.Customers customers) {}
@@ -106,6 +112,7 @@ public final class ProblemRoutes {
             patch)
         .map(
             it -> it.requires(it.equals(patch) ? CHANGE : READ, OwnerRule.HANDLER).inAnyNamespace())
+        .map(it -> it.method().equals("PATCH") ? it.conditional(KIND) : it)
         .toList();
   }
 
@@ -118,15 +125,23 @@ public final class ProblemRoutes {
     for (String name : List.of("team", "agent", "workflow", "tool", "provider")) {
       call.query(name).ifPresent(it -> filters.put(name, it));
     }
-    int limit = QueryParameters.limit(call);
+    ListRequest request =
+        QueryParameters.listRequest(
+            call, ProblemQuery.SORT_COLUMNS.keySet().toArray(String[]::new));
+    int limit = request.limit();
     long offset = QueryParameters.number(call, "cursor", 0, 0, Integer.MAX_VALUE);
-    List<Problem> found = execute(call, it -> it.list(filters, offset, limit + 1));
+    var rows = execute(call, it -> it.list(filters, request.order(), offset, limit));
+    List<Problem> found = rows.stream().map(ProblemQuery.Listed::problem).toList();
+    int total = rows.isEmpty() ? 0 : rows.getFirst().total() - (int) offset;
     Map<String, ObjectNode> overviews =
-        QueryParameters.flag(call, "overview")
-            ? loadOverviews(call, found.stream().limit(limit).toList())
-            : Map.of();
-    return QueryParameters.page(
-        found, limit, _ -> Long.toString(offset + limit), it -> join(it, overviews.get(it.id())));
+        QueryParameters.flag(call, "overview") ? loadOverviews(call, found) : Map.of();
+    var page =
+        QueryParameters.pageResponse(
+                found.stream().map(it -> join(it, overviews.get(it.id()))).toList(),
+                Optional.of(Long.toString(offset + limit)).filter(_ -> total > limit))
+            .withEtags(found, Problem::id, ProblemRoutes::etagOf);
+    return ListResponses.withTotal(
+        page, Optional.of(new ListTotal(total, true)).filter(_ -> request.counts()));
   }
 
   private Map<String, ObjectNode> loadOverviews(ApiCall call, List<Problem> problems) {
@@ -156,7 +171,13 @@ public final class ProblemRoutes {
   private ApiResponse show(ApiCall call) {
     Detail detail = execute(call, it -> describe(it, it.require(call.path("id"))));
     Problem problem = detail.problem();
-    return ApiResponse.ok(join(detail, loadOverviews(call, List.of(problem)).get(problem.id())));
+    return ApiResponse.ok(join(detail, loadOverviews(call, List.of(problem)).get(problem.id())))
+        .withEtag(etagOf(problem));
+  }
+
+  /** The tag covers what people decide. The figures of a problem change with every run. */
+  private static String etagOf(Problem problem) {
+    return Precondition.tagOf(problem.state(), problem.openings());
   }
 
   private static Detail describe(ProblemQuery query, Problem problem) throws SQLException {
@@ -164,6 +185,7 @@ public final class ProblemRoutes {
         problem,
         query.chart(problem, NodeClock.now()),
         problem.suspect().isPresent() ? diff(query, problem.suspect().get()) : Optional.empty(),
+        query.findCacheLoss(problem),
         query.findFailedRun(problem),
         query.findReadable(problem.evidence().goodRuns()),
         query.customers(problem, SHOWN_CUSTOMERS));
@@ -207,10 +229,16 @@ public final class ProblemRoutes {
     }
     Change change = call.bind(ProblemRoutes::parseChange);
     AuditOutbox.ChangeEntry entry = AuditOutbox.currentEntry();
-    return ApiResponse.ok(
-        execute(
-            call,
-            it -> entry.addTo(_ -> apply(it, it.require(id), change)).execute(it.connection())));
+    Precondition precondition = Precondition.current();
+    Reader<Changed> work =
+        query -> {
+          Sql.lock(query.connection(), call.tenant(), KIND, id);
+          Problem problem = query.require(id);
+          precondition.check(KIND, () -> Optional.of(etagOf(problem)));
+          return entry.addTo(_ -> apply(query, problem, change)).execute(query.connection());
+        };
+    Changed changed = execute(call, work);
+    return ApiResponse.ok(changed).withEtag(etagOf(changed.problem()));
   }
 
   private static Change parseChange(JsonFieldReader fields) {

@@ -11,6 +11,7 @@ import io.signalbox.http.core.ContentReadings;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.rest.reference.ReferenceChecker;
 import io.signalbox.http.rest.support.AuditSearcher;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
@@ -30,7 +31,10 @@ import java.util.TreeSet;
 
 /** The routes that show a caller its identity, its permissions and who has read its content. */
 public record CurrentCallerRoutes(
-    ModuleClients modules, AuditArchive archive, CopyFreeze copyFreeze) {
+    ModuleClients modules,
+    ReferenceChecker references,
+    AuditArchive archive,
+    CopyFreeze copyFreeze) {
   public List<HttpEndpoint> endpoints() {
     return List.of(
         HttpEndpoint.get("/v1/me", this::me).anyAuthenticated(OwnerRule.HANDLER),
@@ -79,6 +83,7 @@ public record CurrentCallerRoutes(
       CatalogSearch search = new CatalogSearch(modules, call.tenant());
       roles.addAll(List.of(Role.ADMIN, Role.APPROVER));
       roles.addAll(search.names("role", _ -> true));
+      roles.addAll(references.listRolesInUse(call));
       caller.membership().teams().forEach(it -> roles.add("team:" + it));
       channels.addAll(search.names("channel", _ -> true));
     }

@@ -17,6 +17,7 @@ import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.connection.StoredSecret;
+import io.signalbox.protocol.precondition.Precondition;
 import io.signalbox.protocol.run.PublicSecretFields;
 import io.signalbox.protocol.run.SecretMarker;
 import io.signalbox.protocol.support.json.JsonFieldReader;
@@ -150,7 +151,9 @@ public record SecretKind(ConnectionDirectory directory) implements ResourceKind<
               .formatted(name));
     }
     if (secret.value().isEmpty()) {
-      return new Catalog.Saved(requireUnchanged(context, name, secret), false);
+      CatalogResource stored = requireUnchanged(context, name, secret);
+      Precondition.current().check(name(), () -> Optional.of(stored.etag()));
+      return new Catalog.Saved(stored, false);
     }
     SecretValue value = secret.value().get();
     return context.save(

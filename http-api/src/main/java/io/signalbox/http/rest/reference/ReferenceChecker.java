@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.reference;
 
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Suppliers;
 import io.signalbox.http.core.ApiCall;
@@ -38,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -101,6 +103,16 @@ public record ReferenceChecker(
             ? linter.findWarnings(body, it -> findTool(call, it, given))
             : OutputSchemaWarnings.find(id.kind(), body);
     return Stream.concat(withoutRepeats(warnings), own.stream()).toList();
+  }
+
+  /** Adds the arguments of its rule's tools to an error about an unknown name in a condition. */
+  ValidationError withArguments(ApiCall call, JsonNode policy, ValidationError error) {
+    return Optional.of(error.pointer())
+        .filter(it -> it.matches("/rules/\\d+/when"))
+        .map(it -> policy.at(JsonPointer.compile(it).head()))
+        .flatMap(rule -> linter.suggestArguments(rule, it -> findTool(call, it, Map.of())))
+        .map(it -> new ValidationError(error.pointer(), error.message() + " " + it))
+        .orElse(error);
   }
 
   private JsonNode findTool(ApiCall call, String tool, Map<ResourceId, JsonNode> given) {
@@ -255,11 +267,31 @@ public record ReferenceChecker(
     return new ReferenceGraph(visible, versions);
   }
 
+  /**
+   * Lists the roles that are in use, whether or not they are defined: those that people hold, and
+   * those of the services and definitions that the caller can see. The roles of teams are left out.
+   */
+  public List<String> listRolesInUse(ApiCall call) {
+    Predicate<Owner> counts = it -> it.isPerson() || call.visibility().seesSpendingOf(it);
+    return withKeys(call, loadVisible(call), counts)
+        .uses()
+        .map(ReferenceGraph.Use::reference)
+        .filter(it -> it.target().kind().equals(ResourceId.ROLE) && !it.isPattern())
+        .map(it -> it.target().name())
+        .filter(it -> !it.contains(":") && !it.equals(Role.RESTRICTED))
+        .distinct()
+        .toList();
+  }
+
   private ReferenceGraph loadCatalog(ApiCall call) {
     return Blocking.await(modules.catalog().references(call.tenant()));
   }
 
   private ReferenceGraph withKeys(ApiCall call, ReferenceGraph graph) {
+    return withKeys(call, graph, _ -> true);
+  }
+
+  private ReferenceGraph withKeys(ApiCall call, ReferenceGraph graph, Predicate<Owner> holders) {
     CredentialStore store = modules.access().credentials();
     Function<Optional<String>, ApiKey.Page> loadPage =
         it -> Blocking.await(store.listKeys(call.tenant(), KeyFilter.all(it)));
@@ -267,7 +299,8 @@ public record ReferenceChecker(
         Paging.pages(loadPage, ApiKey.Page::nextCursor).flatMap(it -> it.items().stream()).toList();
     Map<ResourceId, List<ResourceReference>> references = new HashMap<>();
     for (ApiKey key : keys) {
-      if (key.expires().map(clock.instant()::isBefore).orElse(true)) {
+      if (key.expires().map(clock.instant()::isBefore).orElse(true)
+          && holders.test(Owner.of(key.principal()))) {
         var keyId = new ResourceId(ResourceId.KEY, key.id());
         references.put(keyId, ReferenceExtractor.extract(ResourceId.KEY, Json.tree(key)));
       }

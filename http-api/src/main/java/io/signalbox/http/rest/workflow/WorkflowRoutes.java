@@ -16,6 +16,7 @@ import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.core.Urgency;
+import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.http.runs.WorkflowCredentials;
@@ -23,12 +24,18 @@ import io.signalbox.http.runs.WorkflowRemover;
 import io.signalbox.http.runs.WorkflowWarnings;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.precondition.Precondition;
 import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.view.Views;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -49,6 +56,7 @@ public record WorkflowRoutes(ModuleClients modules) {
     return List.of(
         HttpEndpoint.post("/v1/workflows", Urgency.ORDINARY, this::deploy)
             .requires("workflow:write", OwnerRule.DEFINITION_SAVE)
+            .conditional(ResourceId.WORKFLOW)
             .inAnyNamespace(),
         HttpEndpoint.post("/v1/workflows/check", Urgency.ORDINARY, this::check)
             .requires("workflow:read", OwnerRule.HANDLER)
@@ -59,15 +67,23 @@ public record WorkflowRoutes(ModuleClients modules) {
         HttpEndpoint.get("/v1/workflows/{namespace}/{name}", this::versions)
             .requires("workflow:read", OwnerRule.DEFINITION_SHOW),
         HttpEndpoint.delete("/v1/workflows/{namespace}/{name}", Urgency.URGENT, this::deleteAll)
-            .requires("workflow:write", OwnerRule.DEFINITION),
+            .requires("workflow:write", OwnerRule.DEFINITION)
+            .conditional(ResourceId.WORKFLOW),
         HttpEndpoint.get("/v1/workflows/{namespace}/{name}/{version}", this::get)
             .requires("workflow:read", OwnerRule.DEFINITION_SHOW),
         HttpEndpoint.deleteAsync(
                 "/v1/workflows/{namespace}/{name}/{version}", Urgency.URGENT, this::delete)
-            .requires("workflow:write", OwnerRule.DEFINITION),
+            .requires("workflow:write", OwnerRule.DEFINITION)
+            .conditional(Precondition.WORKFLOW_VERSION),
         HttpEndpoint.get("/v1/schedules", this::listSchedules)
             .requires("schedule:read", OwnerRule.HANDLER)
-            .inAnyNamespace());
+            .inAnyNamespace(),
+        HttpEndpoint.post(
+                "/v1/schedules/{namespace}/{name}/pause", Urgency.URGENT, this::pauseSchedule)
+            .requires("workflow:write", OwnerRule.HANDLER),
+        HttpEndpoint.post(
+                "/v1/schedules/{namespace}/{name}/resume", Urgency.ORDINARY, this::resumeSchedule)
+            .requires("workflow:write", OwnerRule.HANDLER));
   }
 
   private ApiResponse deploy(ApiCall call) {
@@ -117,7 +133,8 @@ public record WorkflowRoutes(ModuleClients modules) {
     stored.latest().ifPresent(version -> body.put("latest", version));
     CatalogResource it = stored.resource();
     String location = "/v1/workflows/" + it.namespace() + "/" + it.name() + "/" + it.version();
-    return stored.created() ? ApiResponse.created(location, body) : ApiResponse.ok(body);
+    var response = stored.created() ? ApiResponse.created(location, body) : ApiResponse.ok(body);
+    return response.withEtag(it.etag());
   }
 
   private ApiResponse list(ApiCall call) {
@@ -134,7 +151,10 @@ public record WorkflowRoutes(ModuleClients modules) {
       throw ProblemException.notFound("There is no workflow with this name.")
           .withCode(ErrorCode.WORKFLOW_NOT_FOUND);
     }
-    return listResponse(call, page);
+    // A workflow has the tag of its latest version, which begins the first page.
+    return QueryParameters.cursor(call).isEmpty()
+        ? listResponse(call, page).withEtag(page.items().getFirst().etag())
+        : listResponse(call, page);
   }
 
   private Catalog.Page page(ApiCall call, Optional<String> namespace, Optional<String> name) {
@@ -144,7 +164,7 @@ public record WorkflowRoutes(ModuleClients modules) {
         workflows.list(call.tenant(), namespace, name, limit, QueryParameters.cursor(call)));
   }
 
-  private ApiResponse listResponse(ApiCall call, Catalog.Page page) {
+  private ApiResponse.JsonResponse listResponse(ApiCall call, Catalog.Page page) {
     List<CatalogResource> visible =
         NamespaceScopeGuard.filter(call, page.items(), CatalogResource::namespace);
     WorkflowWarnings warnings = join(WorkflowWarnings.load(modules, call, visible));
@@ -169,14 +189,15 @@ public record WorkflowRoutes(ModuleClients modules) {
     ObjectNode body =
         WorkflowCredentials.addWarnings(workflow.body(), warnings.addTo(toSummary(workflow)));
     body.set("definition", WorkflowCredentials.visibleDefinition(call, workflow));
-    return ApiResponse.ok(body);
+    return ApiResponse.ok(body).withEtag(workflow.etag());
   }
 
   private static ApiResponse yaml(CatalogResource workflow, JsonNode visible) {
     boolean sentAsJson = workflow.source().stripLeading().startsWith("{");
     String text =
         sentAsJson || !visible.equals(workflow.body()) ? toYaml(visible) : workflow.source();
-    return new ApiResponse.RawResponse(HttpResponse.create().withEntity(YAML, text));
+    return new ApiResponse.RawResponse(HttpResponse.create().withEntity(YAML, text))
+        .withHeaders(Map.of("ETag", workflow.etag()));
   }
 
   private static String toYaml(JsonNode definition) {
@@ -215,6 +236,49 @@ public record WorkflowRoutes(ModuleClients modules) {
     Optional<String> cursor = QueryParameters.cursor(call);
     var page = join(modules.views().listSchedules(call.tenant(), own, limit, cursor));
     var items = NamespaceScopeGuard.filter(call, page.items(), it -> it.workflow().namespace());
-    return QueryParameters.pageOf(items, page.nextCursor());
+    Map<WorkflowRef, List<Views.ScheduledRun>> runs =
+        QueryParameters.flag(call, "recentRuns") ? findRecentRuns(call, items) : Map.of();
+    List<ObjectNode> described = new ArrayList<>();
+    for (Views.ScheduleRow schedule : items) {
+      ObjectNode item = (ObjectNode) Json.tree(schedule);
+      Optional.ofNullable(runs.get(schedule.workflow()))
+          .ifPresent(it -> item.set("recentRuns", Json.tree(it)));
+      described.add(item);
+    }
+    return QueryParameters.pageResponse(described, page.nextCursor());
+  }
+
+  private Map<WorkflowRef, List<Views.ScheduledRun>> findRecentRuns(
+      ApiCall call, List<Views.ScheduleRow> schedules) {
+    List<WorkflowRef> readable =
+        schedules.stream()
+            .map(Views.ScheduleRow::workflow)
+            .filter(it -> call.caller().rights().allowsIn(it.namespace(), "run:read"))
+            .toList();
+    return join(modules.views().listScheduledRuns(call.tenant(), call.visibility(), readable));
+  }
+
+  private ApiResponse pauseSchedule(ApiCall call) {
+    String id = requireOwnSchedule(call);
+    var pause = join(modules.catalog().urgent().workflows().pauseSchedule(call.caller(), id));
+    ObjectNode body = Json.object().put("id", id);
+    body.set("pause", Json.tree(pause));
+    return ApiResponse.ok(body);
+  }
+
+  private ApiResponse resumeSchedule(ApiCall call) {
+    String id = requireOwnSchedule(call);
+    ObjectNode body = Json.object().put("id", id);
+    join(modules.catalog().workflows().resumeSchedule(call.tenant(), id))
+        .ifPresent(it -> body.put("skippedSince", it.toString()));
+    return ApiResponse.ok(body);
+  }
+
+  /** Returns the ID of the schedule in the path, if the caller may change its workflow. */
+  private String requireOwnSchedule(ApiCall call) {
+    JsonFieldReader.of(call.jsonOrEmpty()).validate();
+    ResourceId workflow = ResourceId.workflow(call.path("namespace"), call.path("name"));
+    new DefinitionGuard(modules).require(call, workflow, AccessLevel.FULL);
+    return call.path("namespace") + "/" + call.path("name");
   }
 }

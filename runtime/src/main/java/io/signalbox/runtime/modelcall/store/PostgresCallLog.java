@@ -6,6 +6,7 @@ import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.paging.ListRequest;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ModelCallReference;
@@ -48,14 +49,17 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
   }
 
   @Override
-  public Page listCalls(Visibility visibility, CallFilter filter, PageRequest page) {
+  public Page listCalls(Visibility visibility, CallFilter filter, ListRequest page) {
     return readCurrent(connection -> new CallLister(connection, visibility, page).calls(filter));
   }
 
   @Override
   public Page listThreads(Visibility visibility, CallFilter filter, PageRequest page) {
     return visibility.includesThreads()
-        ? readCurrent(connection -> new CallLister(connection, visibility, page).threads(filter))
+        ? readCurrent(
+            connection ->
+                new CallLister(connection, visibility, ListRequest.of(page.limit(), page.cursor()))
+                    .threads(filter))
         : EMPTY;
   }
 
