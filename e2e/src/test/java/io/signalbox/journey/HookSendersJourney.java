@@ -233,6 +233,16 @@ class HookSendersJourney {
     assertThat(isFresh(deliverTopic("equal", "2", "shipped"))).isTrue();
   }
 
+  @Test
+  void withoutAnIdOnlyAnotherTypeMakesAnEqualBodyADeadLetter() throws Exception {
+    String scheme = "header: X-S, prefix: 'sha256=', type: 'plain.{X-Topic}'";
+    putHook("plain", "type: custom, scheme: {" + scheme + "}", "journey-secret");
+    assertThat(isFresh(deliverTopic("plain", "1", "created"))).isTrue();
+    assertThat(deliverTopic("plain", "2", "created").json().has("deadLetter")).isFalse();
+    String letter = deliverTopic("plain", "3", "paid").json().required("deadLetter").asText();
+    admin.post("/v1/dead-letters/" + letter + "/resend", "{}").expect(202);
+  }
+
   private Client.Reply deliverTopic(String hook, String id, String topic) throws Exception {
     String body = "{\"order\": 1001}";
     return deliver(hook, body, "X-S", GitHubWebhookSigner.sign(body), "X-Id", id, "X-Topic", topic);

@@ -47,6 +47,10 @@ record DeliveryTemplate(String text) {
     return Splitter.on('|').splitToStream(group);
   }
 
+  boolean readsOnlyPayload() {
+    return groups().stream().flatMap(DeliveryTemplate::placesOf).allMatch(it -> it.startsWith("/"));
+  }
+
   boolean readsPayload() {
     return groups().stream().flatMap(DeliveryTemplate::placesOf).anyMatch(it -> it.startsWith("/"));
   }

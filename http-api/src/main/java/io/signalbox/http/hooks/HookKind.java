@@ -136,7 +136,7 @@ public record HookKind(WebhookDirectory directory) implements ResourceKind<HookK
         "Only the body is signed, so an event with the body of an earlier one counts as a replay and %s. If the sender can repeat a body, set scheme.uniqueSignature to false. Otherwise set it to true."
             .formatted(
                 scheme.id().isEmpty()
-                    ? "is dropped, unless scheme.id tells them apart"
+                    ? "is dropped, unless scheme.id or scheme.type tells them apart"
                     : "becomes a dead letter"));
   }
 

@@ -7,6 +7,7 @@ import io.signalbox.http.core.FormParser;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.EventAudience;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +74,12 @@ final class WebhookEventMapper {
           "The delivery has no ID at %s. Correct the hook's scheme.id."
               .formatted(hook.scheme().id().text()));
     }
-    String id = sentId.or(() -> fingerprint).orElseGet(() -> UUID.randomUUID().toString());
+    // A type from a header may be all that tells two events with one body apart.
+    Optional<String> derived =
+        hook.scheme().type().readsOnlyPayload()
+            ? fingerprint
+            : fingerprint.map(it -> Sha256.hexOfLines(it, type));
+    String id = sentId.or(() -> derived).orElseGet(() -> UUID.randomUUID().toString());
     if (id.isBlank() || id.length() > 256) {
       throw ProblemException.malformed(
           "The delivery's ID, %s, is blank or longer than 256 characters."

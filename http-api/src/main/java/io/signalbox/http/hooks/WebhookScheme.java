@@ -259,11 +259,7 @@ public record WebhookScheme(
 
   /** Returns whether two different events of the sender can have the same signed text. */
   boolean confusesEqualBodies() {
-    boolean hasIdInBody =
-        !id.isEmpty()
-            && id.groups().stream()
-                .flatMap(DeliveryTemplate::placesOf)
-                .allMatch(it -> it.startsWith("/"));
+    boolean hasIdInBody = !id.isEmpty() && id.readsOnlyPayload();
     boolean signsOnlyBody = signature.signed.groups().stream().allMatch("body"::equals);
     return uniqueSignature && signsOnlyBody && !hasIdInBody && time.place.isEmpty();
   }

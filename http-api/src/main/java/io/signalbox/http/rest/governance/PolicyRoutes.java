@@ -67,7 +67,10 @@ public record PolicyRoutes(ModuleClients modules, InstantSource clock) {
       return TEMPLATES;
     }
     JsonNode older = TEMPLATES.deepCopy();
-    older.path("agentTemplates").forEach(it -> it.withObjectProperty("guardrail").remove("reveal"));
+    for (JsonNode template : older.path("agentTemplates")) {
+      template.withObjectProperty("guardrail").remove("reveal");
+      template.withObjectProperty("taintRule").remove("ownLists");
+    }
     return older;
   }
 

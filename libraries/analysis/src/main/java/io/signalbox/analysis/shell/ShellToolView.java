@@ -58,9 +58,10 @@ final class ShellToolView {
     } else if (fields.isEmpty() && SHELL_TOOL.matcher(tool).find()) {
       fields = TEXT_FIELDS.stream().filter(arguments::hasNonNull).toList();
     }
-    if (!FileToolView.isEditor(arguments)) {
-      fields.forEach(it -> field(it, arguments, SHELL_TOOL.matcher(tool).find()));
-    }
+    // An editor's command is no shell command, but it must not hide one in another field.
+    fields.stream()
+        .filter(it -> !(it.equals("command") && FileToolView.isEditor(arguments)))
+        .forEach(it -> field(it, arguments, SHELL_TOOL.matcher(tool).find()));
   }
 
   private void field(String name, JsonNode arguments, boolean isShell) {

@@ -64,6 +64,7 @@ final class CodingAgentsPolicyTest {
           write_stdin       | {"session_id": 1, "chars": "git pu"}                 | opaque
           write_stdin       | {"session_id": 1, "chars": "\\u0003"}                |
           write_stdin       | {"session_id": 1}                                    |
+          exec_command      | {"cmd": "git push -f", "command": "view", "path": "a"} | force-push
           js_repl           | {"input": "await tools.exec_command({cmd: 'ls'})"}   | opaque
           mcp__db__run      | {"sql": "select 1; drop table orders"}               | destroy-database
           mcp__db__run      | {"input": {"statements": ["DELETE FROM orders"]}}    | destroy-database
