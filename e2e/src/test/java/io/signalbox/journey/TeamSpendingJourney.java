@@ -211,8 +211,8 @@ class TeamSpendingJourney {
   @Test
   void theErrorOfALeadsConditionNamesTheArgumentsOfItsTools() throws Exception {
     String tool =
-        "{kind: http, description: R, risk: write, config: {url: '%s/refund'}, parameters: {type: object, properties: {amount: {}, order: {}}}}";
-    admin.put("/v1/tools/till.refund", tool.formatted(MODEL.url())).expect(201);
+        "{kind: http, description: R, risk: write, config: {url: '%s/refund'}, parameters: {type: object, properties: {amount: {}, order: {}}}}".formatted(MODEL.url());
+    admin.put("/v1/tools/till.refund", tool).expect(201);
     team("till", "leads: ['user:tia'], tools: [till.refund]");
     Client lead = admin.keyFor("user:tia", "");
     String path = "/v1/policies/team-till--large";
@@ -230,6 +230,15 @@ class TeamSpendingJourney {
                 .response()
                 .body())
         .contains("did you mean 'amount'? " + listed);
+
+    admin.put("/v1/tools/vault.refund", tool.formatted(MODEL.url())).expect(201);
+    admin.put("/v1/owners/tool/vault.refund", "{shared: false}").expect(200);
+    assertThat(
+            lead.put(path, policy.formatted("vault.refund", "amount > 100"))
+                .problem(422)
+                .toString())
+        .as("a tool that the team may not see")
+        .doesNotContain("arguments.order");
   }
 
   @Test

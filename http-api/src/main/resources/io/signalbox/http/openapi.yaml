@@ -914,7 +914,7 @@ paths:
               schema:
                 type: object
                 required: [source, id, type, fresh]
-                properties: {source: {type: string}, id: {type: string}, type: {type: string}, fresh: {type: boolean}}
+                properties: {source: {type: string}, id: {type: string}, type: {type: string}, fresh: {type: boolean}, deadLetter: {type: string, description: The dead letter that keeps a delivery with a new ID and an earlier signature.}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/hooks/{tenant}/{name}:
     parameters: [{name: tenant, in: path, required: true, description: The tenant that has the hook., schema: {type: string}}, {$ref: "#/components/parameters/Name"}]
@@ -934,7 +934,7 @@ paths:
               schema:
                 type: object
                 required: [source, id, type, fresh]
-                properties: {source: {type: string}, id: {type: string}, type: {type: string}, fresh: {type: boolean}}
+                properties: {source: {type: string}, id: {type: string}, type: {type: string}, fresh: {type: boolean}, deadLetter: {type: string, description: The dead letter that keeps a delivery with a new ID and an earlier signature.}}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/affected-runs:
@@ -2688,6 +2688,7 @@ paths:
       summary: Import a suite from files
       description: "Creates the suite from exported files, or replaces it. Nothing is stored if a file is refused. The codes are `suite_file_damaged`, `suite_file_foreign` and `suite_file_newer`."
       tags: [suites]
+      parameters: [{$ref: "#/components/parameters/IfMatch"}, {$ref: "#/components/parameters/IfNoneMatch"}]
       requestBody:
         required: true
         content:
@@ -2705,7 +2706,7 @@ paths:
                 append: {type: boolean, description: "The files are remaining case files of an import that said `more`."}
                 replace: {type: boolean, description: Allows replacing a suite that has cases which were saved on this gateway.}
       responses:
-        "200": {description: The suite., content: {application/json: {schema: {$ref: "#/components/schemas/Suite"}}}}
+        "200": {description: The suite., headers: {ETag: {$ref: "#/components/headers/ETag"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Suite"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/suites/{name}/evaluations:
     parameters: [{$ref: "#/components/parameters/Name"}]
@@ -6504,11 +6505,11 @@ components:
       required: [id, kind, at, attempts, reason, run, body]
       properties:
         id: {type: string}
-        kind: {type: string, enum: [event, start, notification], description: "`event` is an event for a listening run, `start` is an event that should have started a run, and `notification` is a message to approvers."}
+        kind: {type: string, enum: [event, start, notification], description: "`event` is an event for a listening run or a hook's delivery that may be a replay, `start` is an event that should have started a run, and `notification` is a message to approvers."}
         at: {type: string, format: date-time, description: The time at which delivery was abandoned.}
         attempts: {type: integer}
         reason: {type: string, description: The error of the last attempt.}
-        run: {type: string, description: The run that the delivery was for.}
+        run: {type: string, description: The run that the delivery was for. It is empty for a hook's delivery.}
         body: {description: The payload that was not delivered.}
     AffectedRun:
       type: object
@@ -6555,6 +6556,7 @@ components:
         reason: {type: string}
         arguments: {type: object, additionalProperties: true, x-nullable: true, description: "With `approve`, the object that replaces the arguments of the call or the data of the task."}
         repeats: {type: boolean, description: "With `approve`, the same local call in the same thread needs no further approval for 24 hours. The approval must have `details.repeatKey`."}
+        folder: {type: string, description: "With `approve`, this folder counts as part of the thread's workspace for 24 hours. It must be one of the approval's `details.folders`."}
         items: {type: array, items: {$ref: "#/components/schemas/ItemAnswer"}, description: "One answer for each item, in their order. If one rejects, `decision` must be `reject`. Without this field, the decision applies to all items."}
         earlierCall: {type: integer, minimum: 1, description: "With `reject`, the caller gets the result of this call instead of the rejection. It is the `call` of an entry of `details.earlierCalls` that has succeeded."}
         request: {type: integer, minimum: 1, description: "The `request` that the approver reviewed. The decision gets 409 if another one is open. Without it, the decision answers whichever request is open."}
@@ -7184,6 +7186,7 @@ components:
         risk: {type: string, enum: [read, write, destructive], description: "The risk of the `localTools`, in place of the inferred one."}
         taint: {$ref: "#/components/schemas/ToolTaint"}
         plan: {$ref: "#/components/schemas/TaintPlan"}
+        ownLists: {type: boolean, description: "Whether text after a colon and an empty line in a user's message counts as that user's own, instead of as pasted."}
         routineCommands: {type: array, maxItems: 500, items: {type: string}, description: "Shell commands that are never steered, such as `./scripts/check *`."}
         approval: {$ref: "#/components/schemas/ApprovalPolicy"}
         approvers: {type: array, items: {type: string}}
@@ -7202,6 +7205,7 @@ components:
         risk: {type: string, enum: [read, write, destructive], description: "The risk of the `localTools`, in place of the inferred one."}
         taint: {$ref: "#/components/schemas/ToolTaint"}
         plan: {$ref: "#/components/schemas/TaintPlan"}
+        ownLists: {type: boolean, description: "Whether text after a colon and an empty line in a user's message counts as that user's own, instead of as pasted."}
         routineCommands: {type: array, maxItems: 500, items: {type: string}, description: "Shell commands that are never steered, such as `./scripts/check *`."}
         approval: {$ref: "#/components/schemas/ApprovalPolicy"}
         approvers: {type: array, items: {type: string}}

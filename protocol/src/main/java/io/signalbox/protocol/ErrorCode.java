@@ -159,6 +159,10 @@ public enum ErrorCode {
       Category.MISSING,
       "The earlier response that the request refers to does not exist for this caller.",
       "Use the id of a response that the same caller received."),
+  THREAD_UNSUPPORTED_REQUEST(
+      Category.MISSING,
+      "The gateway does not pass this request's `thread` on to the provider.",
+      "Send all messages, without `thread`. Anthropic's tool runners do so by themselves."),
   RUN_ALREADY_EXISTS(
       Category.RUNS,
       "A run with this id already exists.",

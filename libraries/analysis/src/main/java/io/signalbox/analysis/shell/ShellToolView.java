@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** Builds the {@code shell} variable from the argument shapes of the known shell tools. */
 final class ShellToolView {
-  private static final int MAX_LENGTH = 200_000;
+  static final int MAX_LENGTH = 200_000;
   private static final List<String> COMMAND_FIELDS = List.of("command", "cmd", "commands");
   private static final List<String> TEXT_FIELDS =
       List.of("input", "script", "code", "query", "__arg1");
@@ -30,10 +30,15 @@ final class ShellToolView {
     try {
       JsonNode action = arguments.path("action");
       ShellToolView view = new ShellToolView(analysis);
-      view.inspect(tool, action.isObject() ? action : arguments);
+      if (ScriptToolCalls.isScript(tool, arguments)) {
+        ScriptToolCalls.of(arguments).forEach(it -> view.inspect(it.tool(), it.argument()));
+      } else {
+        view.inspect(tool, action.isObject() ? action : arguments);
+      }
       if (action.isObject()) {
         view.inspect("", arguments);
       }
+      DataLoss.inspectSql(tool, arguments, analysis);
     } catch (ShellSyntaxException e) {
       analysis.opaque(String.valueOf(e.getMessage()));
     }
@@ -53,9 +58,10 @@ final class ShellToolView {
     } else if (fields.isEmpty() && SHELL_TOOL.matcher(tool).find()) {
       fields = TEXT_FIELDS.stream().filter(arguments::hasNonNull).toList();
     }
-    if (!FileToolView.isEditor(arguments)) {
-      fields.forEach(it -> field(it, arguments, SHELL_TOOL.matcher(tool).find()));
-    }
+    // An editor's command is no shell command, but it must not hide one in another field.
+    fields.stream()
+        .filter(it -> !(it.equals("command") && FileToolView.isEditor(arguments)))
+        .forEach(it -> field(it, arguments, SHELL_TOOL.matcher(tool).find()));
   }
 
   private void field(String name, JsonNode arguments, boolean isShell) {
