@@ -211,7 +211,8 @@ class TeamSpendingJourney {
   @Test
   void theErrorOfALeadsConditionNamesTheArgumentsOfItsTools() throws Exception {
     String tool =
-        "{kind: http, description: R, risk: write, config: {url: '%s/refund'}, parameters: {type: object, properties: {amount: {}, order: {}}}}".formatted(MODEL.url());
+        "{kind: http, description: R, risk: write, config: {url: '%s/refund'}, parameters: {type: object, properties: {amount: {}, order: {}}}}"
+            .formatted(MODEL.url());
     admin.put("/v1/tools/till.refund", tool).expect(201);
     team("till", "leads: ['user:tia'], tools: [till.refund]");
     Client lead = admin.keyFor("user:tia", "");
