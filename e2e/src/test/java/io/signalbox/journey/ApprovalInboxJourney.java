@@ -180,9 +180,14 @@ class ApprovalInboxJourney {
       FutureTask<Client.Reply> first = askInThread("one", "Go");
       String id = awaitApproval(kai, "");
       String decisions = "/v1/approvals/" + id + "/decisions";
-      kai.post(decisions, "{decision: approve, folder: /home/ada}").problem(422);
+      assertThat(
+              kai.post(decisions, "{decision: approve, folder: /home/ada}").problem(422).toString())
+          .contains("these: /home/ada/billing");
       kai.post(decisions, "{decision: reject, folder: /home/ada/billing}").problem(422);
-      kai.post(decisions, "{decision: approve, folder: /home/ada/billing}").expect(200);
+      JsonNode decided =
+          kai.post(decisions, "{decision: approve, folder: /home/ada/billing/}").expect(200).json();
+      assertThat(decided.path("decisions").toString()).contains("folder /home/ada/billing ");
+      assertThat(kai.get("/v1/me/grants").json().toString()).contains("folder /home/ada/billing ");
       assertThat(first.get().json().toString()).contains("a.txt");
       assertThat(askInThread("one", "Go on").get().json().toString()).contains("a.txt");
 

@@ -123,6 +123,11 @@ class ProviderThreadsJourney {
       assertRecoverable(ask(caller, model, second));
       assertRecoverable(ask(caller, model, second + ", stream: true"));
     }
+    assertRecoverable(ask(caller, "openai/m", after(ask(caller, CLAUDE, CREATE))));
+    Client.Reply expected = ask(caller, "openai/m", after(ask(caller, "openai/m", CREATE)));
+    assertThat(expected.json().at("/error/run").isMissingNode())
+        .as("it is no failed call")
+        .isTrue();
   }
 
   @Test

@@ -9,7 +9,6 @@ import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.thread.ThreadStore;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -48,15 +47,15 @@ record ProviderThreadGuard(ThreadStore threads) {
     if (rules.governsLocalCalls() && (continues || !request.body().field("tools").isEmpty())) {
       return Optional.of("The gateway's rules for tools need the whole conversation.");
     }
-    Optional<String> previous = AnthropicThreads.previousMessage(thread);
-    return continues && previous.filter(it -> isOwn(call, it)).isEmpty()
-        ? Optional.of("You did not receive that message in a thread, or it has been erased.")
-        : Optional.empty();
-  }
-
-  private boolean isOwn(ApiCall call, String messageId) {
-    return threads
-        .findUnknownClientIds(call.tenant(), call.caller().owner(), List.of(messageId))
-        .isEmpty();
+    if (!continues) {
+      return Optional.empty();
+    }
+    Optional<ThreadStore.PastCall> previous =
+        AnthropicThreads.previousMessage(thread)
+            .flatMap(it -> threads.findByClientId(call.tenant(), call.caller().owner(), it));
+    // The reply to a translated request is in no thread.
+    return previous.filter(it -> it.call().result().passthrough()).isPresent()
+        ? Optional.empty()
+        : Optional.of("You did not receive that message in a thread, or it has been erased.");
   }
 }

@@ -50,8 +50,8 @@ public final class FolderGrants {
       return List.of();
     }
     String reason =
-        "Adds a folder to the workspace of %s in one thread. Approval %s shows the call."
-            .formatted(approval.requestedBy(), approval.id());
+        "Adds the folder %s to the workspace of %s in one thread. Approval %s shows the call."
+            .formatted(folder, approval.requestedBy(), approval.id());
     return details
         .path(KEYS_FIELD)
         .valueStream()

@@ -255,7 +255,7 @@ public record ApprovalRoutes(
     if (repeats && (!decision.equals("approve") || arguments.isPresent())) {
       fields.addError("repeats", "needs the decision approve, without arguments");
     }
-    Optional<String> folder = fields.text("folder");
+    Optional<String> folder = fields.text("folder").map(it -> it.replaceFirst("(?<=.)/$", ""));
     if (folder.isPresent() && (!decision.equals("approve") || arguments.isPresent())) {
       fields.addError("folder", "needs the decision approve, without arguments");
     }
@@ -274,7 +274,7 @@ public record ApprovalRoutes(
         new ApprovalDecisionService.Decision(
             decision,
             call.caller(),
-            reason,
+            folder.map(it -> withFolder(reason, it)).or(() -> reason),
             arguments,
             shown,
             Optional.empty(),
@@ -284,11 +284,7 @@ public record ApprovalRoutes(
       throw ProblemException.invalid(
           "This approval cannot cover repeats, because it is not one person's approval of a local tool call under a policy or a taint rule. Approve it without repeats.");
     }
-    if (folder.isPresent() && grantsOf(findVisible(call), false, folder, call).isEmpty()) {
-      throw ProblemException.invalid(
-          "This approval cannot add the folder %.200s. It can add only those in its details.folders."
-              .formatted(folder.get()));
-    }
+    folder.ifPresent(it -> requireOffered(findVisible(call), it));
     ApprovalView decided = join(decisions.decide(runOf(call, id), id, made));
     // The run has accepted the decision, so only an approver of the call can create its grants.
     if (decided.status().equals("approved")) {
@@ -298,6 +294,24 @@ public record ApprovalRoutes(
       }
     }
     return decided;
+  }
+
+  private static void requireOffered(ApprovalView approval, String folder) {
+    var folders = approval.details().path(FolderGrants.FOLDERS_FIELD);
+    List<String> offered = folders.valueStream().map(JsonNode::asText).toList();
+    if (!offered.contains(folder)) {
+      String remedy =
+          offered.isEmpty()
+              ? "Approve it without a folder."
+              : "It can add one of these: " + String.join(", ", offered) + ".";
+      throw ProblemException.invalid(
+          "This approval cannot add the folder %.200s. %s".formatted(folder, remedy));
+    }
+  }
+
+  /** The grant expires, so the decision records the folder for the history and the audit log. */
+  private static String withFolder(Optional<String> reason, String folder) {
+    return truncate("Added the folder " + folder + " to the thread. " + reason.orElse("")).strip();
   }
 
   private List<StandingGrant> grantsOf(
