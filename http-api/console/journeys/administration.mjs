@@ -20,7 +20,7 @@ export const administrationJourneys = {
     await user.write(page, 'Tool name', 'echo')
     await user.write(page, 'Arguments (JSON)', '{"amount": 500}')
     await user.press(page, 'button', 'Simulate')
-    await page.getByText(new RegExp(`^policy:${name}/`)).first().waitFor()
+    await page.getByText(new RegExp(`^[Tt]he rule .* of the policy ${name}$`)).first().waitFor()
     await user.fill(page, 'Switch to shadow mode …', [], 'Stop enforcing')
   },
 

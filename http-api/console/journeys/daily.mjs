@@ -86,7 +86,7 @@ export const dailyJourneys = {
     const annsKey = await takeKey(admin)
     await ask(env, name, annsKey, 'Hello')
     await assert.rejects(env.request('GET', '/v1/workflows', undefined, annsKey), /403/)
-    await admin.getByRole('row', { name: new RegExp(`^user:${name}-ann.* left of \\$25\\.00`) }).waitFor()
+    await admin.getByRole('row', { name: new RegExp(`^${name}-ann.* left of \\$25\\.00`) }).waitFor()
     await user.press(admin, 'button', 'New key …')
     await user.write(admin, /^Name/, `service:${name}-solo`)
     await user.write(admin, /^Budget/, '0')

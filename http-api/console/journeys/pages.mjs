@@ -15,21 +15,25 @@ const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.mi
 /** The dark theme changes only colours, so every other rule has the same result as in the light theme. */
 const THEMES = { light: {}, dark: { runOnly: { type: 'rule', values: ['color-contrast', 'link-in-text-block'] } } }
 /** The default tier checks these pages. The long tier checks all pages. */
-const MAIN_PAGES = new Set(['home', 'approval', 'run', 'agent', 'workflow', 'crew', 'thread', 'runs', 'usage', 'guardrails', 'signin'])
+const MAIN_PAGES = new Set(['home', 'approval', 'run', 'agent', 'workflow', 'crew', 'thread', 'runs', 'usage', 'limits', 'guardrails', 'signin'])
+/** An ISO 8601 time, or the name that the gateway derives for a team's budget. */
+const INTERNAL_WORDS = /\d{4}-\d\d-\d\dT\d\d:\d\d\S*|\bteam:\S+:(?:day|week|month|quarter|year|total)\b/g
 const ACCOUNT = 'DE89370400440532013000'
 
 export const pageJourneys = {
-  async 'no page has serious accessibility violations in the light or dark theme'({ env, open }) {
+  async 'no page shows an internal word, or has serious accessibility violations in the light or dark theme'({ env, open }) {
     const first = await env.review()
     await env.request('POST', `/v1/approvals/${first.id}/decisions`, { decision: 'approve', reason: 'The export is covered by the contract.' }, env.carol)
     await env.ended(first.run)
     const { id, run } = await env.review()
     const payment = await steered(env)
     const { bad } = await bills(env, 'bill')
+    await env.request('PUT', '/v1/teams/capped', { memberBudget: '5/month', allowances: { 'service:capped/app': '9/month' } })
+    const dated = await env.run('bill', { customer: { name: 'Cy', balance: '1' } }, { due: '2027-01-04T19:31:22.611Z' })
     const review = '/workflows/compliance/pull-request-review'
     const { items: [{ session }] } = await env.request('GET', '/v1/agents/reviewer/sessions')
     const pages = {
-      home: '/', approval: `/approvals/${payment}`, review: `/approvals/${id}`, run: `/runs/${run}`, failed: `/runs/${bad.id}`, compare: `/runs/${bad.id}/compare`, agent: `/agents/reviewer?session=${session}`, tool: '/tools/echo',
+      home: '/', approval: `/approvals/${payment}`, review: `/approvals/${id}`, run: `/runs/${run}`, failed: `/runs/${bad.id}`, dated: `/runs/${dated.id}`, compare: `/runs/${bad.id}/compare`, agent: `/agents/reviewer?session=${session}`, tool: '/tools/echo',
       workflow: review, text: `${review}?side=text`, try: `${review}?side=try`, versions: `${review}/versions`, start: `${review}/start`, new: '/workflows/new',
       import: '/tools/-import', mcp: '/tools/-mcp',
       ...await crewPages(env),
@@ -51,6 +55,7 @@ export const pageJourneys = {
       }
       await page.evaluate(still)
       assert.doesNotMatch(await page.getByRole('heading', { level: 1 }).first().innerText(), /failed to load|not found|access denied/i, path)
+      faults.push(...((await page.locator('body').innerText()).match(INTERNAL_WORDS) ?? []).map((word) => `${path} shows ${word}`))
       await page.evaluate(AXE)
       for (const [theme, rules] of Object.entries(THEMES)) {
         await page.evaluate((wanted) => { document.documentElement.dataset.theme = wanted }, theme)
@@ -60,6 +65,7 @@ export const pageJourneys = {
       }
     }
     await env.request('POST', `/v1/runs/${run}/cancel`, {})
+    await env.request('DELETE', '/v1/teams/capped')
     assert.deepEqual(faults, [])
   },
 

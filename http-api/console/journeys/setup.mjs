@@ -151,7 +151,7 @@ async function readUsage(page) {
   await follow(page, 'support')
   await page.getByText('$49.60 left of $50.00').waitFor()
   await page.getByRole('table', { name: 'Usage by key' }).getByRole('link', { name: '2', exact: true }).click()
-  await page.getByRole('table', { name: 'Model calls' }).getByText('service:support/desk').nth(1).waitFor()
+  await page.getByRole('table', { name: 'Model calls' }).getByText('support/desk (service)').nth(1).waitFor()
   await follow(page, 'Home')
   await page.getByText('2 calls since midnight UTC').waitFor()
   await picture(page, 'home')

@@ -49,7 +49,7 @@ async function leadTeam(page, user, developer) {
   await assertAccessibleAtBothWidths(page, 'team')
   await user.press(page, 'link', 'List calls')
   await page.getByRole('row', { name: new RegExp(developer) }).first().getByRole('link').click()
-  await page.getByText(`The messages are private to user:${developer}.`).waitFor()
+  await page.getByText(`The messages are private to ${developer}.`).waitFor()
   assert.equal(await page.getByText(QUESTION).count(), 0)
 }
 

@@ -12,6 +12,7 @@ import type { IssuedKey } from '../keys/NewKey'
 import { usePages } from '../operate/usePages'
 import { name } from '../pages/decision'
 import { ButtonLink } from '../ui/Button'
+import { formatCaller } from '../ui/plainWords'
 import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
 import { timestamp } from '../ui/time'
@@ -28,7 +29,7 @@ export default function AccountPage() {
   const [issued, setIssued] = useState<IssuedKey>()
   const ownRoles = roles.filter((role) => !role.startsWith('team:'))
   const lead = [
-    `You are signed in as ${principal}.`,
+    `You are signed in as ${formatCaller(principal)}.`,
     teams.length > 0 ? `Your teams: ${joinWords(teams.map((team) => (team.lead ? `${team.name} (lead)` : team.name)))}.` : 'You are not in a team.',
     groupsNotice,
     ownRoles.length > 0 && `Your roles: ${joinWords(ownRoles)}.`,

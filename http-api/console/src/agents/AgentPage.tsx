@@ -13,6 +13,7 @@ import { isUseOnly, ShareButton } from '../teams/Ownership'
 import { Button, ButtonLink } from '../ui/Button'
 import { DeleteDialog } from '../ui/DeleteDialog'
 import { SaveWarnings } from '../ui/Notice'
+import { formatCaller } from '../ui/plainWords'
 import { Page } from '../ui/Shell'
 import { moment } from '../ui/time'
 import { heading } from '../workflow/names'
@@ -85,7 +86,7 @@ function LiveAgent({ agent }: { agent: Agent }) {
             return (
               <li key={JSON.stringify([each, other])}>
                 <Link to="/agents/$name" params={{ name }} search={{ session: each, ...other } as never} aria-current={isOpen || undefined}>{each.length > 28 ? `…${each.slice(-8)}` : each}</Link>
-                {' '}<span className="quiet">{other.owner && `${other.onBehalfOf ?? other.owner}, `}{moment(lastAt)}</span>
+                {' '}<span className="quiet">{other.owner && `${other.onBehalfOf ?? formatCaller(other.owner)}, `}{moment(lastAt)}</span>
               </li>
             )
           })}

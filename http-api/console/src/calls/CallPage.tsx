@@ -8,6 +8,7 @@ import type { HistoryEvent } from '../run/history'
 import { ButtonLink } from '../ui/Button'
 import { ErrorPage, LoadingPage } from '../ui/Fallbacks'
 import { Notice } from '../ui/Notice'
+import { formatCaller } from '../ui/plainWords'
 import { Page } from '../ui/Shell'
 import { Card } from '../ui/Table'
 import { timestamp } from '../ui/time'
@@ -46,8 +47,8 @@ export default function CallPage() {
     </>
   )
   return (
-    <Page title={`Call of ${call.model}`} lead={`${timestamp(call.startedAt)}, by ${call.caller}. ${call.status === 200 ? describeUsage(call) : describeFailure(call)}`} actions={actions}>
-      {!isReadable && <Notice>The messages are private to {call.caller}. You can see what the call cost and how it ended.</Notice>}
+    <Page title={`Call of ${call.model}`} lead={`${timestamp(call.startedAt)}, by ${formatCaller(call.caller)}. ${call.status === 200 ? describeUsage(call) : describeFailure(call)}`} actions={actions}>
+      {!isReadable && <Notice>The messages are private to {formatCaller(call.caller)}. You can see what the call cost and how it ended.</Notice>}
       {estimate && <Notice>{estimate}</Notice>}
       <Card title="Entry in the call log"><Fields value={call} /></Card>
     </Page>

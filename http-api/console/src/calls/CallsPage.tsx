@@ -8,6 +8,7 @@ import { useContentSearch } from '../search/useContentSearch'
 import { ChoiceFilter, List, PeriodFilter } from '../ui/List'
 import { byAmount } from '../ui/listState'
 import { Picker } from '../ui/Picker'
+import { codeWords, formatCaller } from '../ui/plainWords'
 import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
 import type { Column } from '../ui/Table'
@@ -30,10 +31,10 @@ const COLUMNS: Column<ModelCall>[] = [
     <><Link to="/calls/$id" params={{ id }} className="nowrap">{timestamp(startedAt)}</Link>{preview && <p className={css.prompt}>{preview}</p>}</>
   ) },
   { name: 'Caller', wraps: true, show: ({ caller, team, endUser, agent }) => (
-    <div className={css.caller}>{caller}<p className="quiet">{[team && `team ${team}`, endUser && `for ${endUser}`, agent && `through the agent ${agent}`].filter(Boolean).join(', ')}</p></div>
+    <div className={css.caller}>{formatCaller(caller)}<p className="quiet">{[team && `team ${team}`, endUser && `for ${endUser}`, agent && `through the agent ${agent}`].filter(Boolean).join(', ')}</p></div>
   ) },
   { name: 'Model', wraps: true, show: ({ model, requestedModel }) => <div>{model}{!model.endsWith(requestedModel) && <p className="quiet">requested as {requestedModel}</p>}</div> },
-  { name: 'Status', show: (call) => <div><StatusBadge {...describeStatus(call)} small />{call.errorCode && <p className={`quiet ${css.code}`}>{call.errorCode}</p>}</div> },
+  { name: 'Status', show: (call) => <div><StatusBadge {...describeStatus(call)} small />{call.errorCode && <p className="quiet">{codeWords(call.errorCode)}</p>}</div> },
   { name: 'Tokens in', figures: true, sorting: byAmount('inputTokens', 'Most tokens in', 'Fewest tokens in'), show: ({ inputTokens, cachedInputTokens }) => <div>{inputTokens > 0 ? count(inputTokens) : '–'}{cachedInputTokens > 0 && <p className={`quiet ${css.note}`}>{count(cachedInputTokens)} cached</p>}</div> },
   { name: 'Tokens out', figures: true, sorting: byAmount('outputTokens', 'Most tokens out', 'Fewest tokens out'), show: ({ outputTokens }) => (outputTokens > 0 ? count(outputTokens) : '–') },
   { name: 'Cost', figures: true, sorting: byAmount('costMicros', 'Costliest', 'Cheapest'), show: (call) => <div className={css.note}>{describeCost(call, cost)}</div> },
@@ -66,7 +67,7 @@ export default function CallsPage() {
         search={{ name: 'id', label: 'Search calls', placeholder: 'Phrase, number or ID', submit: content.start }}
         filters={{ names: ['status'], fields: <ChoiceFilter address={address} name="status" label="Status" none="Any status" options={statuses} /> }}
         moreFilters={<><OwnerFilters filters={filters} onChange={address.change} /><ThreadFilter address={address} /><PeriodFilter address={address} /></>}
-        describe={(name, value) => (name === 'status' ? statuses[value] : undefined)}>
+        describe={(name, value) => (name === 'status' ? statuses[value] : name === 'cache' ? 'Missed the prompt cache' : undefined)}>
         <ContentResults search={content} />
       </List>
     </Page>
@@ -76,6 +77,6 @@ export default function CallsPage() {
 /** Offers the newest threads, and accepts any ID or name. */
 function ThreadFilter({ address: { values, change } }: { address: ListAddress }) {
   const threads = useQuery({ ...read('/v1/threads', { query: { limit: 30 } }), retry: false, staleTime: 30_000 }).data?.items ?? []
-  const options = threads.map(({ id, name, preview, caller }) => ({ value: id, label: name ?? preview ?? id.slice(0, 8), description: caller }))
+  const options = threads.map(({ id, name, preview, caller }) => ({ value: id, label: name ?? preview ?? id.slice(0, 8), description: formatCaller(caller) }))
   return <Picker label="Thread" placeholder="Any" allowCustom options={options} value={values.thread ?? ''} onChange={(thread) => change({ thread })} />
 }

@@ -1,4 +1,5 @@
 import type { Schemas } from '../api/gateway'
+import { codeWords } from '../ui/plainWords'
 import type { State } from '../ui/StatusBadge'
 
 export type ModelCall = Schemas['ModelCall']
@@ -18,7 +19,7 @@ export function describeStatus({ status }: Result): { state: State; word: string
 export function describeFailure({ status, errorCode }: Result): string {
   if (status === DISCONNECTED) return 'The call was cancelled, or its client disconnected.'
   if (status === LOST) return 'The call was lost when its node stopped. The provider may still bill it.'
-  return `The call failed with the status ${status}${errorCode ? ` (${errorCode})` : ''}.${status === UNPROCESSABLE ? ' The model APIs report this status as 400.' : ''}`
+  return `The call failed with the status ${status}${errorCode ? ` (${codeWords(errorCode)})` : ''}.${status === UNPROCESSABLE ? ' The model APIs report this status as 400.' : ''}`
 }
 
 /** Says why a cost is an estimate, or returns nothing if the call does not show that. */

@@ -2,11 +2,11 @@ import { useQuery } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
 import { Link } from 'react-aria-components'
 import { read } from '../api/gateway'
-import { inBudgetWords } from '../operate/budgets'
 import { FindReaders } from '../incidents/FindReaders'
 import { ExactArguments } from '../ui/ExactText'
 import { Down } from '../ui/icons'
 import { withVisibleCodes } from '../ui/invisible'
+import { plainWords } from '../ui/plainWords'
 import { StatusBadge, type State } from '../ui/StatusBadge'
 import { Value } from '../ui/Value'
 import { brief } from '../workflow/sample'
@@ -61,7 +61,7 @@ function PartView({ part, formatted }: { part: Part; formatted: boolean }): Reac
 /** The call log has no error messages, because they may quote the request. The run has them. */
 function RunError({ id }: { id: string }) {
   const detail = useQuery({ ...read('/v1/runs/{id}', { path: { id } }), retry: false }).data?.error?.detail
-  return detail ? <Text text={`Its run ended with this error: ${inBudgetWords(detail)}`} formatted={false} /> : null
+  return detail ? <Text text={`Its run ended with this error: ${plainWords(detail)}`} formatted={false} /> : null
 }
 
 function Text({ text, formatted }: { text: string; formatted: boolean }) {

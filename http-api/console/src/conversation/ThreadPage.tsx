@@ -2,9 +2,11 @@ import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { useParams, useSearch } from '@tanstack/react-router'
 import { lazy, Suspense } from 'react'
 import { read } from '../api/gateway'
+import { usePermissions } from '../api/permissions'
 import { useHistory } from '../run/useHistory'
 import { ButtonLink } from '../ui/Button'
 import { ErrorPage, LoadingPage } from '../ui/Fallbacks'
+import { formatCaller } from '../ui/plainWords'
 import { isJobId } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { timestamp } from '../ui/time'
@@ -25,6 +27,7 @@ export default function ThreadPage() {
 
 function Thread({ id, call }: { id: string; call?: string }) {
   const cache = useQueryClient()
+  const may = usePermissions()
   const loaded = useThread(id, call)
   const { thread, error } = loaded
   const job = [thread?.items.find((each) => each.id === call), ...(thread?.items ?? [])].map((each) => each?.run ?? '').find(isJobId)
@@ -43,8 +46,8 @@ function Thread({ id, call }: { id: string; call?: string }) {
   )
   return (
     <Page title={thread.name ?? preview ?? `Thread ${thread.id.slice(0, 8)}`} actions={actions}
-      lead={`${count(thread.calls)} ${thread.calls === 1 ? 'call' : 'calls'} by ${thread.caller} since ${timestamp(thread.createdAt)}. ${totals}`}>
-      <Suspense><ModelComparisonList thread={thread.id} /></Suspense>
+      lead={`${count(thread.calls)} ${thread.calls === 1 ? 'call' : 'calls'} by ${formatCaller(thread.caller)} since ${timestamp(thread.createdAt)}. ${totals}`}>
+      {may('thread:read') && <Suspense><ModelComparisonList thread={thread.id} /></Suspense>}
       <section className={css.sheet} aria-label="Messages"><ThreadView loaded={loaded} events={events} /></section>
     </Page>
   )

@@ -134,10 +134,17 @@ export function FieldRow({ children }: { children: ReactNode }) {
   return <div className={css.fieldRow}>{children}</div>
 }
 
+interface MoreFieldsProps {
+  title: string
+  open?: boolean
+  onToggle?: (isOpen: boolean) => void
+  children: ReactNode
+}
+
 /** Hides the fields that most users do not need. */
-export function MoreFields({ title, open, children }: { title: string; open?: boolean; children: ReactNode }) {
+export function MoreFields({ title, open, onToggle, children }: MoreFieldsProps) {
   return (
-    <details className={css.moreFields} open={open}>
+    <details className={css.moreFields} open={open} onToggle={(event) => onToggle?.(event.currentTarget.open)}>
       <summary>{title}</summary>
       <div>{children}</div>
     </details>

@@ -9,6 +9,7 @@ import { ActionDialog } from '../forms/ActionDialog'
 import { name } from '../pages/decision'
 import { withVisibleCodes } from '../ui/invisible'
 import { useNow } from '../ui/now'
+import { formatCaller } from '../ui/plainWords'
 import { Card, Table, type Column } from '../ui/Table'
 import { moment } from '../ui/time'
 
@@ -31,7 +32,7 @@ export function GrantList({ seesAll }: { seesAll: boolean }) {
     {
       name: 'Caller',
       show: (it) =>
-        [it.principal, it.agent && `the agent ${it.agent}`].filter(Boolean).join(', ') ||
+        [it.principal && formatCaller(it.principal), it.agent && `the agent ${it.agent}`].filter(Boolean).join(', ') ||
         (isRepeat(it) ? 'One thread' : 'Any caller'),
       wraps: true,
     },
@@ -95,7 +96,7 @@ function Revoke({ grant, path }: { grant: Grant; path: '/v1/grants/{name}' | '/v
   return (
     <ActionDialog
       button="Revoke …"
-      title={`Revoke the grant ${grant.name}?`}
+      title={`Revoke this grant for ${toolOf(grant)}?`}
       act="Revoke"
       stop
       resource={grant}

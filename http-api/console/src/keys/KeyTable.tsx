@@ -4,6 +4,7 @@ import { useList } from '../api/lists'
 import { ActionDialog } from '../forms/ActionDialog'
 import { describeKeyAccess, describeModels } from '../operate/keyAccess'
 import { usePages } from '../operate/usePages'
+import { formatCaller } from '../ui/plainWords'
 import { SearchBox } from '../ui/SearchBox'
 import { Table, Toolbar } from '../ui/Table'
 import { moment } from '../ui/time'
@@ -33,17 +34,17 @@ export function KeyTable({ team, mayWrite, onRotated, capOf }: { team?: string; 
     <>
       <Toolbar><SearchBox label="Search keys" placeholder="Holder, name or ID" words={q ?? ''} find={(words) => change({ q: words })} /></Toolbar>
       <Table label="API keys" rows={keys.rows} of={({ id }) => id} more={keys.more} empty={!keys.ready ? 'Loading …' : q ? 'No key matches this search.' : 'There are no API keys yet.'} columns={[
-        { name: 'Holder', wraps: true, show: (key) => <>{key.principal}<p className="quiet">{key.name && `${key.name}, `}{key.id}</p><p className="quiet">{describeLifetime(key)}</p>{key.issuedBy && <p className="quiet">Issued by {key.issuedBy}, who cannot approve its requests</p>}</> },
+        { name: 'Holder', wraps: true, show: (key) => <>{formatCaller(key.principal)}<p className="quiet">{key.name && `${key.name}, `}{key.id}</p><p className="quiet">{describeLifetime(key)}</p>{key.issuedBy && <p className="quiet">Issued by {formatCaller(key.issuedBy)}, who cannot approve its requests</p>}</> },
         ...(team ? [] : [{ name: 'Access', show: access }]),
         { name: 'Last used', show: (key) => <LastUse {...key} /> },
         ...spendColumns,
         ...(capOf ? [{ name: 'Cap', show: (key: Schemas['Key']) => capOf(key.principal) }] : []),
         { name: 'Actions', acts: true, show: ({ id, principal, personal }) => mayWrite && <>
           {!personal && (
-            <ActionDialog button="Rotate …" title={`Rotate the key of ${principal}?`} act="Rotate key" done={(key) => onRotated(key as IssuedKey)}
+            <ActionDialog button="Rotate …" title={`Rotate the key of ${formatCaller(principal)}?`} act="Rotate key" done={(key) => onRotated(key as IssuedKey)}
               send={() => unwrap(gateway.POST('/v1/keys/{id}/rotate', { params: { path: { id } }, body: {} }))}><p>The old secret of {id} expires after one hour.</p></ActionDialog>
           )}
-          <ActionDialog button="Revoke …" title={`Revoke the key of ${principal}?`} act="Revoke key" stop
+          <ActionDialog button="Revoke …" title={`Revoke the key of ${formatCaller(principal)}?`} act="Revoke key" stop
             send={() => unwrap(gateway.DELETE('/v1/keys/{id}', { params: { path: { id } } }))}><p>The key {id} then stops working.</p></ActionDialog>
         </> },
       ]} />

@@ -9,6 +9,8 @@ import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
 import { day, Day, on } from '../ui/Day'
 import { download } from '../ui/download'
+import { describeRule } from '../ui/plainWords'
+import { about } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { Toolbar, Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
@@ -58,8 +60,8 @@ export default function AuditPage() {
         <Table label="Entries" rows={rows} of={({ id }) => id} more={more} empty={ready ? 'No matching entries.' : '…'} columns={[
           { name: 'Actor', wraps: true, show: ({ actor }) => name(actor) || actor },
           { name: 'Action', show: ({ action }) => action },
-          { name: 'Target', wraps: true, show: ({ target, run, detail }) => <>{target}{run && run !== target && <p className="quiet"><Link to="/runs/$id" params={{ id: run }}>in run {run}</Link></p>}<Changes detail={detail} /></> },
-          { name: 'Result', show: ({ result, rule }) => <><StatusBadge small {...RESULTS[result]} />{rule && <p className="quiet">{rule}</p>}</> },
+          { name: 'Target', wraps: true, show: ({ target, run, detail }) => <>{run !== target && target}{run && <p className="quiet"><Link to="/runs/$id" params={{ id: run }} title={run}>{about({ id: run, labels: {} })}</Link></p>}<Changes detail={detail} /></> },
+          { name: 'Result', show: ({ result, rule }) => <><StatusBadge small {...RESULTS[result]} />{rule && <p className="quiet">{describeRule(rule)}</p>}</> },
           { name: 'State of the call', show: ({ callState }) => callState && <StatusBadge small state={ACTION_STATES[callState][0]} word={ACTION_STATES[callState][1]} /> },
           { name: 'Time', figures: true, show: ({ at }) => <time dateTime={at} title={moment(at)}>{new Date(at).toLocaleString('en-GB')}</time> },
         ]} />

@@ -10,6 +10,7 @@ import { json, splitList } from '../ui/formValues'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
 import { SaveWarnings } from '../ui/Notice'
+import { describeRule } from '../ui/plainWords'
 import { Page } from '../ui/Shell'
 import { Toolbar, Card } from '../ui/Table'
 import { Value } from '../ui/Value'
@@ -82,7 +83,7 @@ function Simulate() {
       {ask.error && <p role="alert">{ask.error.message}</p>}
       {said && <div role="status">
         <p><StatusBadge {...EFFECTS[said.decision]} /></p>
-        <p>{said.reason} Decided by <b>{said.rule}</b>{said.approvers?.length ? <>; approval is required from {formatApprovers(said.approvers)}</> : ''}.</p>
+        <p>{said.reason} Decided by <b>{describeRule(said.rule).replace(/^The /, 'the ')}</b>{said.approvers?.length ? <>; approval is required from {formatApprovers(said.approvers)}</> : ''}.</p>
         {said.grant && <p>The standing grant <b>{said.grant}</b> stands in for the approval.</p>}
         {said.shadow?.length ? <p className="quiet">Decisions in shadow mode: {said.shadow.join(', ')}</p> : null}
         <details><summary>Matching rules</summary><Value value={said.rules} /></details>

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { Schemas } from '../api/gateway'
 import { toBudget, toDraft } from './budgetDraft'
-import { budgetTitle, currentUsage, describeLimits, describeScope, inBudgetWords, remainders, sortUsage } from './budgets'
+import { budgetTitle, currentUsage, describeLimits, describeScope, remainders, sortUsage } from './budgets'
 
 it('describes every form of a tenant-wide scope as everything', () => {
   expect([undefined, 'tenant', {}].map((scope) => describeScope(scope))).toEqual(['Everything', 'Everything', 'Everything'])
@@ -11,8 +11,6 @@ it('describes every form of a tenant-wide scope as everything', () => {
 it('puts the derived name of a team’s budget into words, and leaves other names alone', () => {
   expect(['team:support:service:support:helpdesk:month', 'team:a.b:member:week', 'team:ads', 'nightly'].map(budgetTitle))
     .toEqual(['The cap of support/helpdesk', 'The allowance of each member of a.b', 'The budget of the team ads', 'nightly'])
-  expect(inBudgetWords('app reaches a limit (budget:team:ads:service:ads:app:day)')).toBe('app reaches a limit (the cap of ads/app)')
-  expect(inBudgetWords('Ask role:team:ads about budget nightly.')).toBe('Ask role:team:ads about budget nightly.')
 })
 
 it('sorts usage by the amount that the budget limits, and otherwise by cost', () => {

@@ -1,5 +1,6 @@
 import type { Schemas } from '../api/gateway'
 import type { Choice } from '../ui/choices'
+import { formatCaller, plainWords } from '../ui/plainWords'
 import { countOf, plainDuration, plainInterval, secondsOf } from '../ui/quantities'
 import { dollars } from '../ui/runs'
 
@@ -11,19 +12,11 @@ const SCOPE_WORDS: Record<string, string> = { endUser: 'end user' }
 /** Describes the calls that count towards a budget. The gateway returns an empty object for a tenant-wide budget. */
 export function describeScope(scope: Schemas['Budget']['scope'] = 'tenant'): string {
   if (typeof scope === 'string') return scope === 'tenant' ? 'Everything' : scope.replace(':', ' ')
-  return Object.entries(scope).map(([kind, value]) => (value === 'user:*' ? 'each person' : value === '*' ? `each ${SCOPE_WORDS[kind] ?? kind}` : `${SCOPE_WORDS[kind] ?? kind} ${value}`)).join(', ') || 'Everything'
+  return Object.entries(scope).map(([kind, value]) => (value === 'user:*' ? 'each person' : value === '*' ? `each ${SCOPE_WORDS[kind] ?? kind}` : `${SCOPE_WORDS[kind] ?? kind} ${kind === 'key' ? formatCaller(value) : value}`)).join(', ') || 'Everything'
 }
 
-const PERIOD = '(?:day|week|month|quarter|year|total)'
-const TEAM_BUDGET = new RegExp(`(?:\\b[Bb]udget[ :])?\\bteam:([\\w.-]+):(?:member|service:([\\w.:-]+?)):${PERIOD}\\b|\\b[Bb]udget[ :]team:([\\w.-]*\\w)`, 'g')
-
-/** Replaces the names that the gateway derives for a team's budgets with words, wherever they stand in a text. */
-export const inBudgetWords = (text: string): string => text.replace(TEAM_BUDGET, (_, team: string, service: string | undefined, whole: string | undefined, at: number) => (
-  `${at === 0 ? 'The' : 'the'} ${whole ? `budget of the team ${whole}` : service ? `cap of ${service.replaceAll(':', '/')}` : `allowance of each member of ${team}`}`
-))
-
 /** Returns the name of a stored budget, or says what a team's budget limits. */
-export const budgetTitle = (name: string): string => (name.startsWith('team:') ? inBudgetWords(`budget ${name}`) : name)
+export const budgetTitle = (name: string): string => (name.startsWith('team:') ? plainWords(`budget ${name}`) : name)
 
 /** Sorts usage with the highest first. Amounts that the budget limits are compared before the others. */
 export function sortUsage(usage: Usage[], limits: Schemas['Budget']['limits'] = {}): Usage[] {

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react'
 import { formatExactJson } from '../api/exactJson'
 import type { Schemas } from '../api/gateway'
 import { withVisibleCodes } from '../ui/invisible'
+import { formatCaller } from '../ui/plainWords'
 import { StatusBadge, type State } from '../ui/StatusBadge'
 import { Table } from '../ui/Table'
 import { timestamp } from '../ui/time'
@@ -43,7 +44,7 @@ export function ActionTable({ label, actions, empty, more, control }: { control?
     <Table label={label} rows={actions} of={(it) => it.id ?? String(actions.indexOf(it))} empty={empty} more={more} columns={[
       { name: 'Time', show: ({ at, run }) => (run ? <Link to="/runs/$id" params={{ id: run }}>{timestamp(at)}</Link> : timestamp(at)) },
       { name: 'Tool', show: ({ tool, agent }) => <>{tool}{agent && <span className="quiet"> by {agent}</span>}</> },
-      { name: 'For', wraps: true, show: ({ endUser, owner }) => endUser ?? owner },
+      { name: 'For', wraps: true, show: ({ endUser, owner }) => endUser ?? (owner && formatCaller(owner)) },
       ...(actions.some((it) => it.arguments !== undefined) ? [{ name: 'Arguments', wraps: true, show: showArguments }] : []),
       { name: 'Amount', figures: true, show: ({ amount, unit }) => amount !== undefined && <>{String(amount)}{unit && ` ${unit}`}</> },
       { name: 'State', wraps: true, show: ({ state, unreported, correction }) => <><StatusBadge small state={ACTION_STATES[state][0]} word={ACTION_STATES[state][1]} />{unreported && <div className="quiet">Not reported to the requester</div>}{correction && <div className="quiet">{correction.outcome === 'compensated' ? 'Compensated, but still counted' : `Recorded by ${correction.by.startsWith('run:') ? 'a compensation' : correction.by}`}{correction.reason && `: ${correction.reason}`}</div>}</> },

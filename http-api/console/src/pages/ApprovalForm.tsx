@@ -10,6 +10,7 @@ import { DecisionRoutes } from '../ui/DecisionRoutes'
 import { InvisibleCharacterWarning } from '../ui/ExactText'
 import { Check, Note, Stop, Warning } from '../ui/icons'
 import { withVisibleCodes } from '../ui/invisible'
+import { describeRule, plainWords } from '../ui/plainWords'
 import { moment } from '../ui/time'
 import { Fields, Value } from '../ui/Value'
 import { heading, formatApprovers, joinWords } from '../workflow/names'
@@ -352,7 +353,7 @@ export function ApprovalForm({ approval, submit, session }: Props) {
           </ul>
           {rules.length > 0 && (
             <p className={css.rules}>
-              {rules.length === 1 ? 'Rule' : 'Rules'}: {rules.join(', ')}
+              {rules.length === 1 ? 'Rule' : 'Rules'}: {rules.map(describeRule).join('. ')}
             </p>
           )}
         </section>
@@ -494,7 +495,7 @@ export function ApprovalForm({ approval, submit, session }: Props) {
             )}
           </>
         )}
-        {failed && run.error?.detail && <p className={css.failure}>{run.error.detail}</p>}
+        {failed && run.error?.detail && <p className={css.failure}>{plainWords(run.error.detail)}</p>}
         {(!open || voted) && session?.next}
       </section>
 

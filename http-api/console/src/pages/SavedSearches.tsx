@@ -20,7 +20,11 @@ export function SavedSearches({ address: { values, change } }: { address: ListAd
   })
   const cleared = Object.fromEntries(Object.keys(filters).map((name) => [name, undefined]))
   const save = (title: string) =>
-    saveResource('/v1/searches/{name}', { params: { path: { name: randomId() } }, body: { title, query: filters } }, NEW)
+    saveResource(
+      '/v1/searches/{name}',
+      { params: { path: { name: randomId() } }, body: { title, query: filters } },
+      NEW,
+    )
   return (
     <>
       {saved.length > 0 && (

@@ -177,7 +177,7 @@ function describeApproved({ local }: Approval, run: Schemas['RunStatus'] | undef
 }
 
 /** A rule without a reason of its own has only its name, which the page shows separately. */
-const explain = ({ rule, why }: { rule?: string; why: string }) => (why === `rule ${rule}` ? 'a policy requires approval for this call' : why)
+const explain = ({ rule, why }: { rule?: string; why: string }) => (why === `rule ${rule}` ? 'a policy requires approval for this call' : why.replace(/ is declared to need an approval$/, ' always needs approval'))
 
 /** Lists the reasons why approval is required, as sentences. */
 export function reasons({ terms, risk: declared, tool, details, local }: Approval): string[] {

@@ -2,11 +2,12 @@ import { Link } from '@tanstack/react-router'
 import { ButtonLink } from '../ui/Button'
 import { byAmount } from '../ui/listState'
 import { Notice } from '../ui/Notice'
+import { plainWords } from '../ui/plainWords'
 import { countOf } from '../ui/quantities'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Card, Table, type Column } from '../ui/Table'
 import { moment } from '../ui/time'
-import { badgeOf, describeChange, describeExtent, describeTrend, isRefusal, type Problem } from './describe'
+import { badgeOf, describeChange, describeExtent, describeTrend, isRefusal, titleOf, type Problem } from './describe'
 import css from './Problems.module.css'
 import { SHOWN_PROBLEMS, useOpenProblems, useOverviews } from './queries'
 
@@ -42,13 +43,13 @@ const ProblemTable = ({ problems }: { problems: Problem[] }) => (
 )
 
 function Description({ problem }: { problem: Problem }) {
-  const { id, title, error, summary, suspect } = problem
+  const { id, error, summary, suspect } = problem
   return (
     <div className={css.description}>
       <Link to="/problems/$id" params={{ id }}>
-        {title}
+        {titleOf(problem)}
       </Link>
-      <p className={css.excerpt}>{error ? error.text : summary}</p>
+      <p className={css.excerpt}>{plainWords(error ? error.text : summary)}</p>
       {error && suspect && <p>{describeChange(suspect)} before it began.</p>}
       <p className="quiet">{describeExtent(problem)}</p>
     </div>

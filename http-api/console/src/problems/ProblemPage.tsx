@@ -6,9 +6,9 @@ import { read } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
 import { asSeen, patchResource } from '../api/save'
 import { ActionDialog } from '../forms/ActionDialog'
-import { inBudgetWords } from '../operate/budgets'
 import { Button } from '../ui/Button'
 import { Notice } from '../ui/Notice'
+import { describeRule, plainWords } from '../ui/plainWords'
 import { countOf } from '../ui/quantities'
 import { RefreshError } from '../ui/RefreshError'
 import { ResourceLink } from '../ui/ResourceLink'
@@ -18,7 +18,7 @@ import { TextWithCode } from '../ui/TextWithCode'
 import { moment } from '../ui/time'
 import { heading } from '../workflow/names'
 import { Customers } from './Customers'
-import { badgeOf, describeTold, isDegradation, isTaintHold, STATES, type Problem } from './describe'
+import { badgeOf, describeTold, isDegradation, isTaintHold, STATES, type Problem, titleOf } from './describe'
 import { Examples } from './Examples'
 import { LostCache } from './LostCache'
 import { ProblemChart } from './ProblemChart'
@@ -84,8 +84,8 @@ function ProblemView({ id }: { id: string }) {
   )
   return (
     <Page
-      title={<span className={css.words}>{inBudgetWords(problem.title)}</span>}
-      lead={<TextWithCode text={problem.summary} />}
+      title={<span className={css.words}>{titleOf(problem)}</span>}
+      lead={<TextWithCode text={plainWords(problem.summary)} />}
       actions={actions}
     >
       <RefreshError error={error} />
@@ -154,11 +154,12 @@ function Facts({ problem }: { problem: Problem }) {
       {subjects
         .filter(({ kind }) => kind !== 'team')
         .map((it) => fact(heading(it.kind), <ResourceLink {...it} />, it.kind + it.name))}
-      {target && fact(heading(target.kind), <ResourceLink {...target} />)}
-      {rule && fact('Rule', inBudgetWords(rule))}
+      {target &&
+        fact(heading(target.kind), target.kind === 'step' ? heading(target.name) : <ResourceLink {...target} />)}
+      {rule && fact('Rule', describeRule(rule))}
       {team && fact('Team', team)}
       {told && fact('Told', describeTold(told))}
-      {error && fact('Latest error', inBudgetWords(error.text))}
+      {error && fact('Latest error', plainWords(error.text))}
     </dl>
   )
 }

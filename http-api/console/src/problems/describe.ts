@@ -1,7 +1,9 @@
 import type { Schemas } from '../api/gateway'
+import { codeWords, plainWords } from '../ui/plainWords'
 import { countOf } from '../ui/quantities'
 import type { State } from '../ui/StatusBadge'
 import { moment } from '../ui/time'
+import { heading } from '../workflow/names'
 
 export type Problem = Schemas['ProblemGroup']
 export type ProblemDetail = Schemas['ProblemDetail']
@@ -42,6 +44,17 @@ export function badgeOf(problem: Problem): { state: State; word: string } {
   if (problem.state === 'resolved' && problem.unfinishedRuns) return { state: 'caution', word: 'Ended' }
   return { state: problem.state === 'resolved' ? 'done' : 'waits', word: STATES[problem.state] }
 }
+
+/** The gateway's title names an error by its code, and a workflow by its full name. */
+export const titleOf = ({ title }: Pick<Problem, 'title'>): string =>
+  plainWords(title.replace(/^default\//, ''))
+    .replace(
+      / fails with (\w+)(?: \(status:(\w+)\))?$/,
+      (_, code: string, status?: string) => ` fails (${codeWords(code)}${status ? `, status ${status}` : ''})`,
+    )
+    .replace(/ is stuck with (\w+)$/, (_, code: string) => ` is stuck (${codeWords(code)})`)
+    .replace(/\((\w+_\w+)\)$/, codeWords)
+    .replace(/(?<=: )[a-z]+[A-Z]\w*(?= )/, (step) => `“${heading(step)}”`)
 
 export function describeChange({ kind, name, version, previousVersion }: Change): string {
   if (kind === 'release') return `The gateway changed from release ${previousVersion} to ${version}`

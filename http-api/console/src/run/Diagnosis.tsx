@@ -2,6 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import { Link } from '@tanstack/react-router'
 import { read } from '../api/gateway'
 import { diagnosis } from '../api/reads'
+import { titleOf } from '../problems/describe'
 import { countOf } from '../ui/quantities'
 import { Value } from '../ui/Value'
 import css from './RunPage.module.css'
@@ -38,5 +39,5 @@ export function Diagnosis({ id, status, compensated, find }: { id: string; statu
 
 function ProblemLink({ id }: { id: string }) {
   const problem = useQuery(read('/v1/problems/{id}', { path: { id } })).data
-  return problem && <p className={css.problem}><b>Problem:</b> <Link to="/problems/$id" params={{ id }}>{problem.title}</Link> ({countOf(problem.runs, 'run')})</p>
+  return problem && <p className={css.problem}><b>Problem:</b> <Link to="/problems/$id" params={{ id }}>{titleOf(problem)}</Link> ({countOf(problem.runs, 'run')})</p>
 }

@@ -18,7 +18,8 @@ import { ErrorPage, LoadingPage } from '../ui/Fallbacks'
 import { Button, ButtonLink } from '../ui/Button'
 import { CommandLine } from '../ui/CommandLine'
 import { useNow } from '../ui/now'
-import { about, BUILT_IN_NAMESPACE, isGenerated, isTask, REPLAY_LABEL, taskValues } from '../ui/runs'
+import { formatCaller } from '../ui/plainWords'
+import { BUILT_IN_NAMESPACE, describePurpose, isGenerated, isTask, labelRows, REPLAY_LABEL, taskValues } from '../ui/runs'
 import { Page } from '../ui/Shell'
 import { clock, span } from '../ui/time'
 import { Value } from '../ui/Value'
@@ -114,7 +115,7 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
     return step && stateOf(block) !== 'skipped' ? span((step.to ?? now) - step.from) : null
   }
   return (
-    <Page wide title={replay ? `Replay: ${title}` : title} lead={<>{about(run)}. {lead}{describeCauses(run.causedBy) && ` It was caused by ${describeCauses(run.causedBy)}.`}</>} actions={!erasure && <RunActions run={run} approval={asks?.id} />}>
+    <Page wide title={replay ? `Replay: ${title}` : title} lead={<>{describePurpose(run) && `${describePurpose(run)}. `}{lead}{describeCauses(run.causedBy) && ` It was caused by ${describeCauses(run.causedBy)}.`}</>} actions={!erasure && <RunActions run={run} approval={asks?.id} />}>
       {erasure && <p role="status" className={css.cut}>The content of this run was erased by {by(String(erasure.data.by))}. The record of its steps remains, and it cannot be retried or replayed.</p>}
       {!history.up && <p role="status" className={css.cut}>The gateway is not responding. This page shows the last known state and reconnects automatically.</p>}
       {replay && (
@@ -229,9 +230,9 @@ function RunDetails({ run }: { run: Run }) {
         {row('ID', <code>{run.id}</code>)}
         {run.subject?.name && isGenerated(run) && row(heading(run.subject.kind), <ResourceLink kind={run.subject.kind} name={run.subject.name} />)}
         {run.owner?.endUser && row('Customer', run.owner.endUser)}
-        {run.owner && row('Caller', run.owner.principal)}
+        {run.owner && row('Caller', formatCaller(run.owner.principal))}
         {!isGenerated(run) && row('Workflow', run.workflow.namespace === BUILT_IN_NAMESPACE ? `${run.workflow.name} ${run.workflow.version} (built in)` : <Link to="/workflows/$namespace/$name" params={{ namespace: run.workflow.namespace, name: run.workflow.name }}>{run.workflow.name} {run.workflow.version}</Link>)}
-        {Object.entries(run.labels).filter(([name]) => name !== REPLAY_LABEL).map(([name, value]) => <div key={name}><dt>{name}</dt><dd>{value}</dd></div>)}
+        {labelRows(run.labels).map(([name, value]) => <div key={name}><dt>{name}</dt><dd>{value}</dd></div>)}
         {(run.usage.inputTokens ?? 0) > 0 && row('Model calls', <Link to="/calls" search={{ run: run.id } as never}>Show in the call log</Link>)}
         {run.parent && row('Parent run', <Link to="/runs/$id" params={{ id: run.parent.run }}>{run.parent.run}</Link>)}
         {run.forkedFrom && row('Forked from', <Link to="/runs/$id" params={{ id: run.forkedFrom.run }}>{run.forkedFrom.run}</Link>)}

@@ -1,11 +1,11 @@
 import type { Schemas } from '../api/gateway'
-import { inBudgetWords } from '../operate/budgets'
 import { parseConsentWait } from '../connections/consent'
 import { describeStop, hasFaultedAtLimit, stopOf } from '../crews/stop'
 import { formatRequester, name, votes } from '../pages/decision'
+import { plainWords } from '../ui/plainWords'
 import { BUILT_IN_NAMESPACE, isGenerated, isJob, isTask } from '../ui/runs'
 import { moment, span } from '../ui/time'
-import { heading, formatApprovers, formatPrincipal, joinWords } from '../workflow/names'
+import { heading, formatApprovers, joinWords } from '../workflow/names'
 import type { Fault, HistoryEvent } from './history'
 import { mayRepeat } from './notices'
 
@@ -49,8 +49,8 @@ export function describeStatus(run: Run, approval: Approval | undefined, now: nu
     case 'timer': return { title: hold.until ? `Waiting until ${moment(hold.until)}` : 'Waiting', lead: `At step “${stepHeading(hold.task)}”. The run continues automatically.` }
     case 'event': return { title: `Waiting for ${hold.what}`, lead: `At step “${stepHeading(hold.task)}”${until && `,${until}`}. The run continues when the event arrives.` }
     case 'queue': return { title: 'Waiting for its turn', lead: 'Another run has the same key. This run begins when the runs ahead of it have ended.' }
-    case 'run': return { title: 'Waiting for another run', lead: sentence(hold.what) }
-    case 'quota': return { title: 'Waiting for budget', lead: `${sentence(hold.what)}${until && ` The run continues at ${moment(hold.until!)}.`}` }
+    case 'run': return { title: 'Waiting for another run', lead: formatMessage(hold.what) }
+    case 'quota': return { title: 'Waiting for budget', lead: `${formatMessage(hold.what)}${until && ` The run continues at ${moment(hold.until!)}.`}` }
     case 'connection': {
       const { server, principal } = parseConsentWait(hold.id)!
       return { title: `Waiting for ${name(principal)} to connect ${server}`, lead: `Step “${stepHeading(hold.task)}” continues as soon as the account is connected. It waits${until}.` }
@@ -58,7 +58,7 @@ export function describeStatus(run: Run, approval: Approval | undefined, now: nu
     case 'confirmation': return { title: 'Waiting for the end user’s confirmation', lead: `Only the sender of the message can answer. The call waits${until}.` }
     case 'client': return { title: 'Waiting for a tool in the end user’s page', lead: `The page has not reported the result yet. The call waits${until}.` }
     case 'caller': return { title: 'Waiting for the agent’s process', lead: 'The call is permitted. The agent executes it when it asks for it again.' }
-    case 'freeze': return { title: 'Frozen', lead: sentence(hold.what) }
+    case 'freeze': return { title: 'Frozen', lead: formatMessage(hold.what) }
   }
 }
 
@@ -91,12 +91,12 @@ function failureTitle(run: Run): string {
 }
 
 const at = (time: string) => { const said = moment(time); return /^\d/.test(said) && said.includes(':') ? `at ${said}` : /^\d/.test(said) ? `on ${said}` : said }
-/** Formats the timestamps and principals in a gateway message for display. */
-export const formatMessage = (text: string) => sentence(inBudgetWords(text).replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) => moment(time)).replace(/\b(role|user):[\w.@-]*\w/g, formatPrincipal))
+/** Formats a message of the gateway as a sentence for people. */
+export const formatMessage = (text: string) => sentence(plainWords(text))
 /** Completes a text to a sentence. A leading name such as `shop.refund` keeps its case. */
 export const sentence = (text: string) => (text === '' ? '' : `${/^[\w-]+[./_]\w/.test(text) ? text.charAt(0) : text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?”]$/.test(text) ? '' : '.'}`)
 /** Formats an error. Earlier versions stored a budget refusal with the title of a communication error. */
-export const formatError = (error: Fault | undefined) => (error ? sentence([error.code === 'budget_exceeded' ? 'Refused by a budget' : error.title, inBudgetWords(error.detail ?? '')].filter(Boolean).join(': ')) : '')
+export const formatError = (error: Fault | undefined) => (error ? formatMessage([error.code === 'budget_exceeded' ? 'Refused by a budget' : error.title, error.detail].filter(Boolean).join(': ')) : '')
 function describeCompensation({ compensation: it }: Run): string {
   if (!it) return ''
   if (it.failed.length > 0) return ` ${joinWords(it.failed.map(({ task }) => `“${stepHeading(task.replace(/\/metadata\/signalbox\/compensate$/, ''))}”`))} could not be undone.`

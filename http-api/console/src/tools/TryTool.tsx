@@ -4,6 +4,7 @@ import { useState } from 'react'
 import { gateway, read, unwrap, type Schemas } from '../api/gateway'
 import { Button } from '../ui/Button'
 import { Notice } from '../ui/Notice'
+import { plainWords } from '../ui/plainWords'
 import { Card } from '../ui/Table'
 import { Raw } from '../ui/Value'
 import lists from '../workflows/Lists.module.css'
@@ -51,7 +52,7 @@ function PendingCall({ pending: { run: id, approvalId } }: { pending: Schemas['P
   }).data
   const link = <Link to="/runs/$id" params={{ id }}>Open its run</Link>
   if (run?.status === 'completed') return <Result run={id} result={run.output} />
-  if (run && ENDED.includes(run.status)) return <Notice tone="failure">The call did not succeed. {run.error?.detail} {link}</Notice>
+  if (run && ENDED.includes(run.status)) return <Notice tone="failure">The call did not succeed. {plainWords(run.error?.detail ?? '')} {link}</Notice>
   if (run?.waitingFor.some(({ kind }) => kind === 'connection')) return <Notice>The call waits until you <Link to="/connections" target="_blank">connect your account</Link>.</Notice>
   return approvalId
     ? <Notice>The call needs an approval. <Link to="/approvals/$id" params={{ id: approvalId }}>Open the approval</Link></Notice>

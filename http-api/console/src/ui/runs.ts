@@ -1,5 +1,6 @@
 import type { Schemas } from '../api/gateway'
 import { heading } from '../workflow/names'
+import { plainWords } from './plainWords'
 import { STATE_LABELS, type State } from './StatusBadge'
 import { timestamp } from './time'
 import type { Section } from './Track'
@@ -99,12 +100,22 @@ function describeLabels({ parent, ...labels }: Line['labels']): string[] {
 }
 
 /** Returns the cause in a run's error, without the title that only names its kind. */
-export const describeError = ({ title, detail }: { title?: string; detail?: string }): string => detail || title || 'The run gave no reason.'
+export const describeError = ({ title, detail }: { title?: string; detail?: string }): string => plainWords(detail || title || 'The run gave no reason.')
 
-/** Identifies a run by its customer and its readable labels, or else by its ID. A long ID is shortened to its end. */
-export const about = ({ id, labels, owner }: Pick<Line, 'id' | 'labels' | 'owner'>) =>
+/** Names the customer and the readable labels of a run. It is empty if the run has neither. */
+export const describePurpose = ({ labels, owner }: Pick<Line, 'labels' | 'owner'>): string =>
   (owner?.endUser ? [`For ${owner.endUser}`] : []).concat(describeLabels(labels)).join(', ')
-  || `Run ${id.length <= MAX_SHOWN_ID_LENGTH ? id : `…${id.slice(-8)}`}`
+
+/** Identifies a run by its purpose, or else by its ID. A long ID is shortened to its end. */
+export const about = (line: Pick<Line, 'id' | 'labels' | 'owner'>) =>
+  describePurpose(line) || `Run ${line.id.length <= MAX_SHOWN_ID_LENGTH ? line.id : `…${line.id.slice(-8)}`}`
+
+/** Lists a run's labels as the rows of its details. */
+export function labelRows({ [REPLAY_LABEL]: _, ...labels }: Line['labels']): [string, string][] {
+  const { schedule, due = '', ...others } = labels
+  const rows = Object.entries(schedule && TIME.test(due) ? { 'Scheduled for': due, ...others } : labels)
+  return rows.map(([name, value]) => [name, TIME.test(value) && Date.parse(value) ? timestamp(value) : value])
+}
 
 /** Formats US dollars. An amount below one dollar keeps its fractions of a cent, as in "$0.025". */
 export function dollars(amount: number): string {

@@ -3,6 +3,7 @@ import { useState } from 'react'
 import { read, type Schemas } from '../api/gateway'
 import { currentUsage, remainders, sortUsage, type Remainder } from '../operate/budgets'
 import { Button } from '../ui/Button'
+import { formatCaller } from '../ui/plainWords'
 import { countOf } from '../ui/quantities'
 import { moment } from '../ui/time'
 import css from './Usage.module.css'
@@ -44,7 +45,7 @@ export function Balance({ budget, now, counter, brief, unnamed }: Display & { bu
 function Meter({ owner, left, limit, share }: Remainder & { owner: string | undefined }) {
   return (
     <div>
-      {owner && `${owner.replaceAll(',', ', ')}: `}<b>{share === 1 ? 'Nothing' : left}</b> left of {limit}
+      {owner && `${owner.split(',').map(formatCaller).join(', ')}: `}<b>{share === 1 ? 'Nothing' : left}</b> left of {limit}
       <div className={css.meter} data-level={share === 1 ? 'used' : share >= NEARLY_USED ? 'nearly' : undefined} aria-hidden><i style={{ width: `${share * 100}%` }} /></div>
     </div>
   )

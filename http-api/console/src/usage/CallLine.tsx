@@ -1,6 +1,7 @@
 import { Link } from '@tanstack/react-router'
 import type { Schemas } from '../api/gateway'
 import { describeFailure, describeStatus } from '../calls/status'
+import { formatCaller } from '../ui/plainWords'
 import { countOf } from '../ui/quantities'
 import { dollars } from '../ui/runs'
 import { StatusBadge } from '../ui/StatusBadge'
@@ -17,7 +18,7 @@ export function CallLine({ call }: { call: Schemas['ModelCall'] }) {
       <div>
         <Link to="/calls/$id" params={{ id }}>{model}</Link>
         {preview && <p className={css.preview}>{preview}</p>}
-        <p className="quiet">{caller}, {moment(startedAt)}{answered ? `, ${countOf(inputTokens + outputTokens, 'token')}` : `. ${describeFailure(call)}`}</p>
+        <p className="quiet">{formatCaller(caller)}, {moment(startedAt)}{answered ? `, ${countOf(inputTokens + outputTokens, 'token')}` : `. ${describeFailure(call)}`}</p>
       </div>
       {priced ? <span className="figures">{dollars(costMicros / 1e6)}{estimated && ' (estimated)'}</span> : answered && <span className={css.unpriced}>No price</span>}
     </div>

@@ -2,6 +2,7 @@ import { useQuery } from '@tanstack/react-query'
 import type { Schemas } from '../api/gateway'
 import { fetchAll } from '../api/lists'
 import { describeLimits, describeScope } from '../operate/budgets'
+import { formatCaller } from '../ui/plainWords'
 import { countOf } from '../ui/quantities'
 import { Card } from '../ui/Table'
 import { Balance } from './BudgetBalance'
@@ -14,7 +15,7 @@ const REFRESH_MS = 15_000
 function describeBudget({ name = '', source, scope }: Schemas['Budget']): string {
   if (source !== 'team') return `Budget for ${describeScope(scope).replace('Everything', 'all calls')}`
   const [, team, member] = name.split(':')
-  if (member === 'service') return `Cap of ${(scope as Record<string, string>).key}`
+  if (member === 'service') return `Cap of ${formatCaller((scope as Record<string, string>).key!)}`
   return member ? `Your allowance in ${team}` : `Budget of the team ${team}`
 }
 

@@ -1,11 +1,12 @@
 import { Link } from '@tanstack/react-router'
-import { lazy, Suspense } from 'react'
+import { lazy, Suspense, useState } from 'react'
 import { MoreFields } from '../forms/inputs'
 import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
 import { dollars } from '../ui/runs'
 import { Card, Table, type Column } from '../ui/Table'
 import { useLongList } from '../ui/useLongList'
+import { MissesLink } from './MissesLink'
 import { cachedShare, dailySeries, DIMENSIONS, formatDay, groupRows, INTERVALS, intervalsOf, METRICS, sumRows, timesOf } from './report'
 import type { Dimension, Group, Interval, Metric, Period, Totals, UsageFilters, UsageRow } from './report'
 import { RiseCauses } from './RiseCauses'
@@ -15,14 +16,11 @@ const DailyChart = lazy(() => import('./DailyChart'))
 
 const ROWS_PER_PAGE = 10
 
-/** Providers cache no shorter prompt. */
-const MIN_CACHED_TOKENS = 1024
-
 /** The dimension that a click on a name opens next. */
 const NEXT_DIMENSION: Record<Dimension, Dimension> = { team: 'key', person: 'model', key: 'model', agent: 'model', endUser: 'model', model: 'team' }
 
-/** `callsOf` returns the filters that select the calls of a row in the call log, if any do. */
-function totalColumns(callsOf: (group: Group) => object | undefined): Column<Group>[] {
+/** `callsOf` returns the filters that select the calls of a row in the call log, if any do. `listsMisses` costs a request for each row. */
+function totalColumns(callsOf: (group: Group) => object | undefined, listsMisses: boolean): Column<Group>[] {
   const linked = (group: Group, count: number, status: string) => {
     const filters = callsOf(group)
     return filters && count > 0 ? <Link to="/calls" search={{ ...filters, status } as never}>{count.toLocaleString('en')}</Link> : count.toLocaleString('en')
@@ -35,7 +33,7 @@ function totalColumns(callsOf: (group: Group) => object | undefined): Column<Gro
     { name: 'Cost per call', figures: true, show: ({ cost, calls, unpriced }) => (calls > unpriced ? dollars(cost / (calls - unpriced)) : '–') },
     { name: 'Cached input', figures: true, show: (group) => {
       const filters = callsOf(group)
-      return <div>{cachedShare(group)}{filters && group.input - group.cached >= MIN_CACHED_TOKENS && <p className={css.misses}><Link to="/calls" search={{ ...filters, cache: 'missed' } as never}>List misses</Link></p>}</div>
+      return <div>{cachedShare(group)}{filters && listsMisses && <MissesLink totals={group} filters={filters} />}</div>
     } },
   ]
 }
@@ -52,6 +50,7 @@ export function UsageReport({ rows, period, interval, filters, dimension, metric
   const series = dailySeries(groups, days, metric, interval)
   const byDay = groupRows(rows, interval, metric).sort((a, b) => b.name.localeCompare(a.name))
   const { label } = METRICS[metric]
+  const [showsIntervals, setShowsIntervals] = useState(false)
   const narrowTo = (value: string) => (before: object) => ({ ...before, [dimension]: value, by: NEXT_DIMENSION[dimension] })
   return (
     <>
@@ -72,10 +71,10 @@ export function UsageReport({ rows, period, interval, filters, dimension, metric
         <ul className={css.legend} aria-hidden>
           {series.map(({ name }, index) => <li key={name}><i style={{ background: `var(--series-${index})` }} />{name}</li>)}
         </ul>
-        <MoreFields title={`Show the ${interval}s as a table`}>
+        <MoreFields title={`Show the ${interval}s as a table`} onToggle={setShowsIntervals}>
           <Table label={`Usage by ${interval}`} rows={byDay} of={({ name }) => name} empty="" columns={[
             { name: INTERVALS[interval], show: ({ name }) => formatDay(name) },
-            ...totalColumns(({ name }) => ({ ...filters, ...timesOf(period, name) })),
+            ...totalColumns(({ name }) => ({ ...filters, ...timesOf(period, name) }), showsIntervals),
           ]} />
         </MoreFields>
       </Card>
@@ -89,7 +88,7 @@ export function UsageReport({ rows, period, interval, filters, dimension, metric
                 <div className={css.meter} aria-hidden><i style={{ width: `${(100 * group[metric]) / (totals[metric] || 1)}%` }} /></div>
               </div>
             ) },
-            ...totalColumns(({ value }) => (value ? { ...filters, [dimension]: value, ...timesOf(period) } : undefined)),
+            ...totalColumns(({ value }) => (value ? { ...filters, [dimension]: value, ...timesOf(period) } : undefined), true),
           ]} />
       </Card>
     </>

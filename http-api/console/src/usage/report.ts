@@ -1,4 +1,5 @@
 import type { Schemas } from '../api/gateway'
+import { formatCaller } from '../ui/plainWords'
 import { dollars } from '../ui/runs'
 
 export type UsageRow = Schemas['UsageTotals']
@@ -121,7 +122,7 @@ export function groupRows(rows: UsageRow[], dimension: Dimension | Interval, met
     if (!groups.has(name)) groups.set(name, [])
     groups.get(name)!.push(row)
   }
-  return [...groups].map(([name, members]) => ({ name, value: members[0]![dimension] ?? undefined, rows: members, ...sumRows(members) })).sort((a, b) => b[metric] - a[metric] || b.calls - a.calls)
+  return [...groups].map(([name, members]) => ({ name: dimension === 'key' || dimension === 'person' ? formatCaller(name) : name, value: members[0]![dimension] ?? undefined, rows: members, ...sumRows(members) })).sort((a, b) => b[metric] - a[metric] || b.calls - a.calls)
 }
 
 /** The number of groups that have a colour of their own. */

@@ -266,6 +266,19 @@ class StaleSaveJourney {
   }
 
   @Test
+  void aCorrectionReplacesOnlyTheMemoryThatWasSeen() throws Exception {
+    String path = "/v1/memory/agent:corrected";
+    String correction = "{text: %s, trust: trusted, supersedes: %s}";
+    JsonNode seen = admin.post(path, "{text: Bonn, trust: trusted}").expect(201).json().path("id");
+    admin.post(path, correction.formatted("Graz", seen)).expect(201);
+
+    admin.post(path, correction.formatted("Oslo", seen)).expect(409);
+    admin.send("DELETE", path + "/" + seen, "").expect(200);
+    admin.post(path, correction.formatted("Oslo", seen)).expect(404);
+    assertThat(admin.get(path).json().findValuesAsText("text")).containsExactly("Graz");
+  }
+
+  @Test
   void aTagMatchesInAListAndAsACompressingProxyPassesItOn() throws Exception {
     String path = "/v1/toolsets/forms";
     String body = "{tools: [echo]}";

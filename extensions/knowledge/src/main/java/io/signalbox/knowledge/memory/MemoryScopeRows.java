@@ -146,7 +146,8 @@ record MemoryScopeRows(
     Memory previous = found.getFirst();
     if (previous.supersededBy().isPresent()) {
       throw RefusalException.conflict(
-          "Memory %d is superseded by %d already.".formatted(oldId, previous.supersededBy().get()));
+          "Memory %d has already been corrected by memory %d, so this correction was not stored. Read the newer memory, and correct that one."
+              .formatted(oldId, previous.supersededBy().get()));
     }
     String newTopic = note.about().map(this::topicHash).orElse("#" + oldId);
     String topic = mark(supersededBy, note, previous.id(), previous.note().trust(), newTopic);
