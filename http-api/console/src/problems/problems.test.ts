@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { badgeOf, type Problem } from './describe'
+import { badgeOf, titleOf, type Problem } from './describe'
 import { applyChoice, summarizePreview } from './preview'
 import { toHours } from './series'
 
@@ -61,4 +61,9 @@ test('an open problem is red until its runs are repaired', () => {
   const open = { state: 'open', kind: 'failure', code: 'timeout', unfinishedRuns: 0 } as Problem
   expect(badgeOf(open)).toEqual({ state: 'failed', word: 'Failing' })
   expect(badgeOf({ ...open, repaired: true })).toEqual({ state: 'done', word: 'Repaired' })
+})
+
+test('a title names its step and its error in words', () => {
+  const title = 'default/bill: sumUp fails with expression_failed'
+  expect(titleOf({ title })).toBe('bill: “Sum up” fails (expression failed)')
 })

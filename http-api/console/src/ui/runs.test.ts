@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { about, captions, dollars, sections, taskValues, trialOf } from './runs'
+import { about, captions, dollars, labelRows, sections, taskValues, trialOf } from './runs'
 
 it('shows a short run ID in full and only the end of a long one', () => {
   expect(about({ id: 'refund-1003', labels: {} })).toBe('Run refund-1003')
@@ -53,4 +53,9 @@ it('words the labels of a schedule, and leaves out those of the gateway', () => 
   expect(describe({ due: '2020-01-04T12:31:22.611Z', schedule: 'every' })).toMatch(/^Scheduled for \d Jan 2020, \d\d:\d\d:22$/)
   expect(describe({ parent: 'r0', 'signalbox.parent-attempt': '2', 'crew.chat': 'true' })).toBe('Part of another run')
   expect(describe({ customer: 'Ada', 'signalbox.task': 'refund', 'mcp.owner': 'user:bo' })).toBe('Ada, refund')
+})
+
+it('the details of a scheduled run show its time in words', () => {
+  expect(labelRows({ schedule: 'every', due: '2020-03-04T12:00:00.611Z', 'signalbox.replay': 'r1', shop: 'Oslo' }))
+    .toEqual([['Scheduled for', expect.stringMatching(/^4 Mar 2020, /)], ['shop', 'Oslo']])
 })

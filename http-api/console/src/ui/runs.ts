@@ -111,9 +111,9 @@ export const about = (line: Pick<Line, 'id' | 'labels' | 'owner'>) =>
   describePurpose(line) || `Run ${line.id.length <= MAX_SHOWN_ID_LENGTH ? line.id : `…${line.id.slice(-8)}`}`
 
 /** Lists a run's labels as the rows of its details. */
-export function labelRows({ [REPLAY_LABEL]: _, ...labels }: Line['labels']): [string, string][] {
+export function labelRows(labels: Line['labels']): [string, string][] {
   const { schedule, due = '', ...others } = labels
-  const rows = Object.entries(schedule && TIME.test(due) ? { 'Scheduled for': due, ...others } : labels)
+  const rows = Object.entries(schedule && TIME.test(due) ? { 'Scheduled for': due, ...others } : labels).filter(([name]) => name !== REPLAY_LABEL)
   return rows.map(([name, value]) => [name, TIME.test(value) && Date.parse(value) ? timestamp(value) : value])
 }
 
