@@ -63,7 +63,7 @@ export const listJourneys = {
     await counted(page, '0 calls')
     await user.press(page, 'button', 'Agent: nobody, remove filter')
     await counted(page, '27 calls')
-    await user.press(page, 'button', 'Missed the cache, remove filter')
+    await user.press(page, 'button', 'Missed the prompt cache, remove filter')
     await page.waitForURL((url) => !url.searchParams.has('cache'))
     await rows(page, 'Model calls').first().getByText('Question 1', { exact: true }).waitFor()
     await user.press(page, 'button', 'Latency')
