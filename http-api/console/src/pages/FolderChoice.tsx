@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react'
 import { SelectInput } from '../forms/inputs'
 import { withVisibleCodes } from '../ui/invisible'
+import css from './ApprovalsPage.module.css'
 
 interface FolderChoiceProps {
   details: unknown
@@ -13,13 +14,15 @@ export function FolderChoice({ details, value, onChange }: FolderChoiceProps): R
   const folders = (details as { folders?: string[] } | undefined)?.folders ?? []
   if (folders.length === 0) return null
   return (
-    <SelectInput
-      label="Add a folder to this thread’s workspace for 24 hours"
-      hint="The agent may then change files there as it may in its own project."
-      none="Do not add a folder"
-      options={Object.fromEntries(folders.map((folder) => [folder, withVisibleCodes(folder)]))}
-      value={value}
-      onChange={onChange}
-    />
+    <div className={css.folder}>
+      <SelectInput
+        label="Add a folder to this thread’s workspace for 24 hours"
+        hint="The agent may then change files there as it may in its own project."
+        none="Do not add a folder"
+        options={Object.fromEntries(folders.map((folder) => [folder, withVisibleCodes(folder)]))}
+        value={value}
+        onChange={onChange}
+      />
+    </div>
   )
 }

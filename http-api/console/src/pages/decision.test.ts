@@ -101,6 +101,8 @@ describe('a held local call', () => {
 
   it('is summarized by its command, with invisible characters marked', () => {
     expect(summarizeArguments(heldBy())).toBe('ls # <U+202E>')
+    const input = 'text(await tools.exec_command({"cmd": "git push -f"}))'
+    expect(summarizeArguments({ ...heldBy(), arguments: { input } })).toBe('… git push -f"}))')
   })
 
   it('has one full stop after its reason, and no digest among its details', () => {

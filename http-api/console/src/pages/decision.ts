@@ -43,6 +43,7 @@ export const requestDetails = ({ tool, details, preview }: Approval): RequestDet
 
 const REQUEST_DETAILS = ['userRequest', 'userRequestIn', 'userRequestUntrusted', 'argumentErrors', 'endUser', 'confirmed', 'fixedArguments', 'reasonWithheld', 'retried', 'earlierDecisions', 'requestedArguments', 'lastEdit', 'previousFacts', 'editable', 'declaredApproval']
 const LOCAL_DETAILS = ['repeatKey', 'repeatSubjects', 'folders', 'folderKeys', 'local', 'callId', 'workingDirectory', 'toolNamespace']
+const SCRIPT_START = /^[^"'`]{0,200}tools\.\w+\((?:\{\s*"?cmd"?:\s*)?["'`]/
 
 /** Returns the details of a request. For a call, it omits internal fields and those that the page shows elsewhere. */
 export function otherDetails(approval: Approval): object | null {
@@ -86,6 +87,9 @@ export function summarizeArguments({ arguments: own, local, preview }: Approval)
   const given = own ?? (preview?.data as { plannedCall?: Pick<Approval, 'arguments'> } | undefined)?.plannedCall?.arguments
   const command = local && summarizeCommand(given)
   if (command) return command
+  // Codex begins every script alike, so a list shows it from its first command or patch.
+  const script = local ? SCRIPT_START.exec(String((given as { input?: unknown } | undefined)?.input)) : null
+  if (script) return withVisibleCodes(`… ${script.input.slice(script[0].length, script[0].length + 200)}`)
   // An imported operation has most of its values in the argument `body`.
   const entries = Object.entries(given ?? {}).flatMap(([key, value]): [string, unknown][] => (isPlainObject(value) ? Object.entries(value) : [[key, value]]))
   const scalars = entries.filter(([, value]) => typeof value !== 'object' || value instanceof ExactNumber).slice(0, 3)
