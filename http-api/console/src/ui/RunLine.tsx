@@ -4,7 +4,7 @@ import { useEffect, useRef, useState } from 'react'
 import { read } from '../api/gateway'
 import { definition, me } from '../api/reads'
 import { cost } from '../conversation/usage'
-import { inBudgetWords } from '../operate/budgets'
+import { plainWords } from './plainWords'
 import { formatRequester } from '../pages/decision'
 import { describeCauses } from '../run/causes'
 import { useNow } from './now'
@@ -53,7 +53,7 @@ export function RunProgress({ line }: { line: Line }) {
   const once = state === 'failed' && { queryKey: ['failed run', line.id, line.endedAt] as never, staleTime: Infinity }
   const run = useQuery({ ...query, ...once, enabled: isInView && !isPrivate && (state === 'failed' || (state === 'running' && !isGenerated(line))) }).data
   const at = state === 'failed' ? (run?.error ? [run.error.instance] : []) : state === 'running' ? (run?.currentTasks ?? []) : undefined
-  const error = state === 'failed' && run?.error && inBudgetWords(describeError(run.error))
+  const error = state === 'failed' && run?.error && plainWords(describeError(run.error))
   return (
     <div ref={place} className={css.progress}>
       <Track sections={sections(line, workflow, at)} />
