@@ -22,6 +22,8 @@ export interface Field<Name extends string = string> {
   hint?: string
   value?: string
   needed?: boolean
+  /** Marks the field as required while another one has this value. */
+  neededIf?: { field: string; is: string }
   lines?: number
   /** Marks a multi-line field as prose instead of code. */
   prose?: boolean
@@ -57,15 +59,19 @@ export function ActionDialog<Name extends string, Result, Resource = undefined>(
 }
 
 function ActionForm<Name extends string, Result, Resource = undefined>(props: ActionProps<Name, Result, Resource>) {
-  const { fields = [], resource, send, done, failed, ready = true, children, ...layout } = props
+  const { fields: declared = [], resource, send, done, failed, ready = true, children, ...layout } = props
   const cache = useQueryClient()
   const close = useCloseDialog()
   const seen = useSeen(resource as Resource)
   const [typed, setTyped] = useState<Partial<FormValues<Name>>>({})
   const values = Object.fromEntries(
-    fields.map(({ name, value = '' }) => [name, typed[name] ?? value]),
+    declared.map(({ name, value = '' }) => [name, typed[name] ?? value]),
   ) as FormValues<Name>
-  const isReady = ready && fields.every(({ name, needed }) => !needed || values[name].trim() !== '')
+  const fields = declared.map(({ neededIf, ...field }) =>
+    neededIf ? { ...field, needed: values[neededIf.field as Name] === neededIf.is } : field,
+  )
+  // A picker takes typed text only on leaving it, so the gateway checks `neededIf` and the button stays enabled.
+  const isReady = ready && declared.every(({ name, needed }) => !needed || values[name].trim() !== '')
   // Enter in a field would confirm a dialog that needs no input.
   const [focusesField] = useState(!isReady)
   const action = useMutation({

@@ -25,9 +25,13 @@ export function PolicyCard({ policy }: { policy: Policy }) {
   const shadow = policy.mode === 'shadow'
   return (
     <Card title={policy.team ? `${name.replace(`team-${policy.team}--`, '')}, team ${policy.team}` : name} lead={<>{shadow && 'Shadow mode: decisions are recorded but not enforced. '}{policy.description}</>} actions={<>
-      <ActionDialog button="Delete …" title={`Delete ${name}?`} act="Delete" stop resource={policy} send={(_, seen) => deleteResource('/v1/policies/{name}', { params: { path: { name } } }, seen)} />
+      <ActionDialog button="Delete …" title={`Delete ${name}?`} act="Delete" stop resource={policy} send={(_, seen) => deleteResource('/v1/policies/{name}', { params: { path: { name } } }, seen)}>
+        <p>{shadow ? 'The policy is removed for good, and no call changes because it is not enforced.' : 'The policy is removed for good, and its rules no longer allow, hold or deny any call.'}</p>
+      </ActionDialog>
       <ActionDialog button="Add rule …" title={`Add a rule to ${name}`} act="Save" fields={ruleFields()} done={setSaved} resource={policy} send={(filled, seen) => savePolicy({ ...seen, rules: [...seen.rules, ruleOf(filled)] }, seen)} />
-      <ActionDialog button={shadow ? 'Enforce …' : 'Switch to shadow mode …'} title={shadow ? `Enforce ${name}?` : `Stop enforcing ${name}?`} act={shadow ? 'Enforce' : 'Stop enforcing'} look="plain" done={setSaved} resource={policy} send={(_, seen) => savePolicy({ ...seen, mode: shadow ? 'enforce' : 'shadow' }, seen)} />
+      <ActionDialog button={shadow ? 'Enforce …' : 'Switch to shadow mode …'} title={shadow ? `Enforce ${name}?` : `Stop enforcing ${name}?`} act={shadow ? 'Enforce' : 'Stop enforcing'} look="plain" done={setSaved} resource={policy} send={(_, seen) => savePolicy({ ...seen, mode: shadow ? 'enforce' : 'shadow' }, seen)}>
+        <p>{shadow ? 'Its rules apply at once, so matching calls are allowed, held for approval or denied as they say.' : 'Its decisions are then only recorded, and no longer allow, hold or deny any call.'}</p>
+      </ActionDialog>
     </>}>
       <SaveWarnings saved={saved} />
       {Object.entries(policy.facts ?? {}).map(([fact, { tool }]) => <p key={fact} className="quiet"><code>facts.{fact}</code> is read from the tool {tool}.</p>)}

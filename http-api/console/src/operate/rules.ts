@@ -36,7 +36,7 @@ export function useRuleFields(team?: string): (rule?: Rule) => Field[] {
     { name: 'localTools', label: 'Local tools', ...picker, choices: localTools, value: rule?.localTools?.join('\n'), hint: 'Tools that a client executes itself. A rule needs tools, local tools or both.' },
     { name: 'when', value: rule?.when, lines: rule?.when?.includes('\n') || (rule?.when?.length ?? 0) > 60 ? 6 : undefined, hint: 'For example, arguments.amount > 100. Leave empty to match every call.' },
     { name: 'effect', needed: true, choices: effects, value: rule?.effect ?? 'ask' },
-    { name: 'approvers', ...picker, choices: approvers, value: rule?.approvers?.join('\n'), hint: 'They decide the calls that require approval.' },
+    { name: 'approvers', neededIf: { field: 'effect', is: 'ask' }, ...picker, choices: approvers, value: rule?.approvers?.join('\n'), hint: team ? 'They decide the calls that require approval. They can edit the arguments only if the team owns the tool.' : 'They decide the calls that require approval, and can edit the arguments.' },
     { name: 'notify', label: 'Channels to notify', ...picker, choices: channels, value: rule?.approval?.notify?.join('\n') },
     { name: 'reason', value: rule?.reason },
     { name: 'tell', label: 'Text for end users', value: rule?.tell, hint: 'An agent may pass this on to a customer if the call is not made.' },

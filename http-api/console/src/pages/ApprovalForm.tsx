@@ -23,6 +23,9 @@ import {
   toStops,
   callEffects,
   changes,
+  explainBarredEditor,
+  explainNoEdits,
+  formatRule,
   heldModelContent,
   holdingRules,
   mayHideContent,
@@ -182,7 +185,9 @@ export function ApprovalForm({ approval, submit, session }: Props) {
   const { userRequest, userRequestUntrusted, argumentErrors, fixedArguments } = requestDetails(approval)
   // The gateway accepts a vote only for valid arguments, so an earlier vote has repaired them.
   const unrepaired = repairs && votes(approval).length === 0
-  const rules = holdingRules(approval)
+  const rules = holdingRules(approval).map(formatRule)
+  const noEdits = explainNoEdits(approval)
+  const barredEditor = explainBarredEditor(approval)
   const hiddenActions = describeHiddenActions(approval.hiddenRelatedActions)
   const after = approval.local
     ? ['The client executes it, if it still waits or asks again']
@@ -249,6 +254,7 @@ export function ApprovalForm({ approval, submit, session }: Props) {
       )}
       <ChangedFacts approval={approval} />
       <EarlierDecisions approval={approval} />
+      {open && barredEditor && <p className={css.changed}>{barredEditor}</p>}
       {unrepaired && open && (
         <p className={css.changed}>
           The requested arguments do not fit the tool’s schema ({argumentErrors}). Edit them before you approve, or
@@ -276,11 +282,14 @@ export function ApprovalForm({ approval, submit, session }: Props) {
               {draft ? 'Discard edits' : 'Edit arguments'}
             </Button>
           )}
+          {open && !voted && noEdits && <p className="quiet">{noEdits}</p>}
           {edited.length > 0 && faulty.length === 0 && (
             <p className={css.changed}>
               You have edited the arguments.{' '}
               {votes(approval).length > 0 &&
                 `${joinWords(votes(approval).map(({ by }) => name(by)))} must approve again, because the earlier approval covered the old arguments.`}
+              {!!approval.terms?.granted?.length &&
+                ' This voids the call’s earlier approval. If its rule still applies, it asks again, and the safe defaults then require another approver than you.'}
             </p>
           )}
         </section>
@@ -355,7 +364,7 @@ export function ApprovalForm({ approval, submit, session }: Props) {
           </ul>
           {rules.length > 0 && (
             <p className={css.rules}>
-              {rules.length === 1 ? 'Rule' : 'Rules'}: {rules.join(', ')}
+              {rules.length === 1 ? 'Rule' : 'Rules'}: {rules.join('; ')}
             </p>
           )}
         </section>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { callEffects, changes, describeOutcome, describeReasonReader, describeRequest, formatArgument, isGrantable, listedTitle, mayHideContent, next, otherDetails, parseArgument, reasons, summarizeArguments, type Approval } from './decision'
+import { callEffects, changes, describeOutcome, describeReasonReader, describeRequest, explainBarredEditor, explainNoEdits, formatArgument, formatRule, isGrantable, listedTitle, mayHideContent, next, otherDetails, parseArgument, reasons, summarizeArguments, type Approval } from './decision'
 
 describe('an edited argument', () => {
   it('keeps its type', () => {
@@ -112,4 +112,23 @@ describe('a held local call', () => {
     expect(isGrantable(heldBy('policy:p/r'))).toBe(true)
     expect(isGrantable(heldBy('taint-steered', 'policy:p/r'))).toBe(false)
   })
+})
+
+it('names a rule in words', () => {
+  expect(['call-approvers', 'policy:team-support--large-refunds/ask-1', 'policy:refunds/big', 'policy:default-deny'].map(formatRule))
+    .toEqual(['the call’s own approval', 'ask-1 in the policy large-refunds of the team support', 'big in the policy refunds', 'policy:default-deny'])
+})
+
+it('says where edits are turned on only if a request offers none', () => {
+  const explain = (rule: string, editable?: string[]) => explainNoEdits({ tool: 'refund', editable, details: { reasons: [{ rule }] } } as unknown as Approval)
+  expect(explain('policy:team-support--refunds/big', [])).toContain('company policy')
+  expect(explain('call-approvers', [])).toContain('list editable arguments')
+  expect(explain('call-approvers', ['amount'])).toBeUndefined()
+  expect(explain('policy:refunds/big')).toBeUndefined()
+})
+
+it('explains an exclusion by an edit only if the editor is excluded', () => {
+  const explain = (...neverBy: string[]) => explainBarredEditor({ tool: 'refund', terms: { neverBy }, details: { lastEdit: { by: 'user:fiona' } } } as unknown as Approval)
+  expect(explain('user:fiona')).toContain('fiona edited the arguments and therefore cannot approve')
+  expect(explain('user:lena')).toBeUndefined()
 })

@@ -103,6 +103,29 @@ export const earlierCalls = ({ tool, details }: Approval) =>
 export const holdingRules = ({ tool, details }: Approval): string[] =>
   ((tool && (details as { reasons?: { rule?: string }[] } | null)?.reasons) || []).flatMap(({ rule }) => rule ?? [])
 
+const RULE_NAMES: Record<string, string> = { 'call-approvers': 'the call’s own approval', 'tool-approvers': 'the tool’s approvers' }
+
+/** Describes a rule in words. Any other built-in rule keeps the name under which the manual explains it. */
+export function formatRule(rule: string): string {
+  const [, team, policy, id] = /^policy:(?:team-(.+?)--)?([^/]+)\/(.+)$/.exec(rule) ?? []
+  return policy ? `${id} in the policy ${policy}${team ? ` of the team ${team}` : ''}` : RULE_NAMES[rule] ?? rule
+}
+
+/** Explains why a request offers no edit, and where edits are turned on. */
+export function explainNoEdits(approval: Approval): string | undefined {
+  if (approval.editable?.length !== 0 || approval.local || requestDetails(approval).fixedArguments) return undefined
+  return holdingRules(approval).includes('call-approvers')
+    ? 'The arguments cannot be edited. The author of the workflow or action can list editable arguments in its approval.'
+    : 'The arguments cannot be edited, because a team’s policy asks and the team does not own the tool. To allow edits, an administrator moves the rule to a company policy. To get other values now, reject the call and name them in your reason.'
+}
+
+/** Says what to do if the editor of the arguments is excluded from this request. */
+export function explainBarredEditor(approval: Approval): string | undefined {
+  const editor = requestDetails(approval).lastEdit?.by
+  if (!editor || !approval.terms?.neverBy?.includes(editor)) return undefined
+  return `${name(editor)} edited the arguments and therefore cannot approve them. Another approver has to decide. If there is none, have an administrator add one, or cancel the run and start it again with the right values.`
+}
+
 /** Returns whether a standing grant would let an equal call pass. No grant overrides a taint rule or a guardrail. */
 export function isGrantable(approval: Approval): boolean {
   const rules = holdingRules(approval)

@@ -2,6 +2,7 @@ package io.signalbox.incidents.diagnosis;
 
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Kind;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Vote;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.RunEvent;
@@ -54,6 +55,18 @@ final class DiagnosisMessages {
   static String title(TaskRecord execution) {
     var request = execution.last(RunEvent.ApprovalRequested.class);
     return truncate(request.map(it -> it.event().title()).orElse(execution.name()));
+  }
+
+  /** Returns the recommended action for a request that excludes the editor of its arguments. */
+  static Optional<String> remedyAfterEdit(RunEvent.ApprovalRequested request) {
+    String editor = request.details().path(ApprovalView.LAST_EDIT_FIELD).path("by").asText();
+    return request
+        .terms()
+        .filter(it -> request.tool().isPresent() && it.neverBy().contains(editor))
+        .map(
+            _ ->
+                editor
+                    + " edited the arguments and therefore cannot approve them. Another approver has to decide. If there is none, have an administrator add one, or cancel the run and start it again with the right values.");
   }
 
   /**

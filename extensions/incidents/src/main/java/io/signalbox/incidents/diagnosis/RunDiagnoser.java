@@ -403,7 +403,8 @@ public final class RunDiagnoser {
       String deadline = approval.event().expires().map(at -> " until " + toSeconds(at)).orElse("");
       String reason =
           "“%s” waits for %s%s".formatted(DiagnosisMessages.title(it), approvers, deadline);
-      return waiting(it.task, approval, Kind.APPROVAL, reason);
+      Wait wait = waiting(it.task, approval, Kind.APPROVAL, reason);
+      return DiagnosisMessages.remedyAfterEdit(approval.event()).map(wait::withRemedy).orElse(wait);
     }
 
     private static Wait simpleWait(TaskRecord it, Recorded<RunEvent> event) {

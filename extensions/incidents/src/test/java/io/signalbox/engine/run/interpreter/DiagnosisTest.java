@@ -2,6 +2,8 @@ package io.signalbox.engine.run.interpreter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.engine.run.dryrun.DryRunExecutor;
+import io.signalbox.engine.run.interpreter.decision.RunBounds;
 import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.incidents.diagnosis.DiagnosisHistory;
 import io.signalbox.incidents.diagnosis.RunDiagnoser;
@@ -13,18 +15,25 @@ import io.signalbox.incidents.diagnosis.RunDiagnosis.State;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.agent.ClientTool;
+import io.signalbox.protocol.catalog.TaskStub;
+import io.signalbox.protocol.catalog.WorkflowCatalog.DryRun;
 import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -319,6 +328,83 @@ class DiagnosisTest {
     job.decide(job.view().waitingFor().getFirst().id().orElseThrow(), "approve", "user:bob");
     assertThat(of(job).state()).isEqualTo(State.WAITING);
     assertThat(of(job).next()).contains("must be running", "start it again with the same job name");
+  }
+
+  @Test
+  void aRequestThatExcludesItsEditorSaysWhatToDo() {
+    RunSimulator play = startForTeam(refunding(Optional.of("support")).safeDefaults());
+    play.decide(openApproval(play), "approve", "user:fiona", "finance");
+    assertThat(of(play).next()).isEqualTo("One of the approvers has to decide.");
+    assertThat(lower(play).sent()).isEmpty();
+    assertThat(of(play).next()).startsWith("user:fiona edited").contains("cancel the run");
+    assertThat(play.decide(openApproval(play), "approve", "user:bob", "finance").sent()).hasSize(1);
+
+    RunSimulator unbarred = startForTeam(refunding(Optional.of("support")));
+    lower(unbarred.decide(openApproval(unbarred), "approve", "user:fiona", "finance"));
+    assertThat(of(unbarred).next()).isEqualTo("One of the approvers has to decide.");
+  }
+
+  @Test
+  void aDryRunNamesTheTeamPolicyThatForbidsAnEditAndItsRemedyWorks() {
+    assertThat(dryRunWarnings(refunding(Optional.of("support"))))
+        .singleElement()
+        .asString()
+        .contains("The policy large-refunds of the team support", "company policy");
+    RunSimulator ofCompany = refunding(Optional.empty()).safeDefaults();
+    assertThat(dryRunWarnings(ofCompany)).isEmpty();
+    assertThat(lower(startForTeam(ofCompany)).sent()).hasSize(1);
+  }
+
+  private static RunSimulator refunding(Optional<String> team) {
+    var rule =
+        new Policy.Rule(
+            "big",
+            Policy.Effect.ASK,
+            List.of("refund"),
+            Optional.of("arguments.amount > 100"),
+            List.of("role:finance"),
+            Optional.empty(),
+            List.of(),
+            Optional.empty());
+    String name = team.map(it -> "team-" + it + "--").orElse("") + "large-refunds";
+    return RunSimulator.of(
+            "- pay: {call: tool, with: {tool: refund, arguments: {amount: 900}, approval: {approvers: ['role:finance'], editable: [amount]}}}")
+        .tool("refund", OnUnknownOutcome.ASK)
+        .policies(new Policy(name, "", "enforce", List.of(rule)).ownedBy(team));
+  }
+
+  private static RunSimulator startForTeam(RunSimulator play) {
+    var flow = play.definition();
+    var start =
+        new StartRun(
+            flow.ref(), flow.digest(), Json.object(), Map.of(), "service:support/bot", false);
+    return play.give(new RunInput.Start(start, RunSimulator.TAG));
+  }
+
+  private static String openApproval(RunSimulator play) {
+    return play.view().waitingFor().getFirst().id().orElseThrow();
+  }
+
+  private static RunSimulator lower(RunSimulator play) {
+    var arguments = Optional.of("{\"amount\":200}");
+    return play.edit(openApproval(play), arguments, Optional.empty(), "user:fiona", "finance");
+  }
+
+  private static List<String> dryRunWarnings(RunSimulator play) {
+    var stub =
+        new TaskStub(
+            "pay",
+            Optional.of(Json.object()),
+            Optional.empty(),
+            Optional.of(TaskStub.Decision.APPROVE),
+            Optional.empty(),
+            Optional.of(Json.object().put("amount", 200)),
+            Optional.empty());
+    var bot = new Principal("default", "service:support/bot", Set.of("admin"), false);
+    var request = new DryRun(bot, "", Json.object(), List.of(stub), play.now);
+    return DryRunExecutor.withBounds(RunBounds.STANDARD, Duration.ofMinutes(1))
+        .execute(request, play.definition(), play.rules())
+        .warnings();
   }
 
   @Test

@@ -16,6 +16,8 @@ import io.signalbox.engine.run.state.ListenEventApplier;
 import io.signalbox.engine.run.state.PlanningCalls;
 import io.signalbox.engine.run.state.RunState;
 import io.signalbox.engine.run.state.RunViews;
+import io.signalbox.engine.run.state.TaskExecution;
+import io.signalbox.engine.run.state.TaskState;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
@@ -29,6 +31,7 @@ import io.signalbox.protocol.catalog.WorkflowCatalog.DryRunResult.ExternalReques
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.CallStateTracker;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
@@ -153,11 +156,16 @@ public final class DryRunExecutor {
     var decision =
         interpreter.decide(
             run, definition, rules, state, input, now, this::exceedsAnyLimit, actions);
-    if (input instanceof RunInput.Decided
+    if (input instanceof RunInput.Decided vote
         && decision.refusal().orElse(null) instanceof Refusal.Invalid it) {
+      String cause = explainFixedArguments(vote.approvalId()).map(". "::concat).orElse("");
       for (var fault : it.faults()) {
         stubs.refusals.add(
-            "A stand-in's decision was refused: " + fault.pointer() + " " + fault.message());
+            "A stand-in's decision was refused: "
+                + fault.pointer()
+                + " "
+                + fault.message()
+                + cause);
       }
     }
     for (RunEvent event : decision.events()) {
@@ -178,6 +186,26 @@ public final class DryRunExecutor {
     if (decision.unfinished()) {
       pending.add(new RunInput.Tick());
     }
+  }
+
+  /** Names a team's policy that forbids edits, because the workflow's text does not show it. */
+  private Optional<String> explainFixedArguments(String approvalId) {
+    for (TaskExecution execution : state.live().values()) {
+      if (execution.work() instanceof TaskState.Approving(ApprovalView approval)
+          && approval.id().equals(approvalId)
+          && approval.editable().filter(List::isEmpty).isPresent()) {
+        for (String rule : approval.termsOrDefault().rules()) {
+          Optional<String> team = rules.accessRules().policies().findTeam(rule);
+          if (team.isPresent()) {
+            String policy = rule.replaceAll("^policy:(team-.+?--)?|/.*", "");
+            return Optional.of(
+                "The policy %s of the team %s asks first, and allows no edit because the team does not own the tool. Test without the edit. To let one approver edit and approve, remove that rule or have an administrator move it to a company policy."
+                    .formatted(policy, team.get()));
+          }
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private boolean exceedsSizeLimit() {
