@@ -158,7 +158,7 @@ export const dailyJourneys = {
     await user.write(page, /^Instructions/, 'Look up the order.\nNever promise a refund.')
     await user.press(page, 'button', 'Save')
     await page.locator(`a[href$="/agents/order-helper-${name}"]`).click()
-    await page.getByRole('region', { name: 'Instructions' }).getByText('Never promise a refund.').waitFor()
+    await page.getByRole('region', { name: 'The agent’s instructions' }).getByText('Never promise a refund.').waitFor()
     await assertAccessibleAtBothWidths(page, 'agent-instructions')
   },
 

@@ -24,6 +24,8 @@ import {
   toStops,
   callEffects,
   changes,
+  explainBarredEditor,
+  explainNoEdits,
   heldModelContent,
   holdingRules,
   mayHideContent,
@@ -184,6 +186,8 @@ export function ApprovalForm({ approval, submit, session }: Props) {
   // The gateway accepts a vote only for valid arguments, so an earlier vote has repaired them.
   const unrepaired = repairs && votes(approval).length === 0
   const rules = holdingRules(approval)
+  const noEdits = explainNoEdits(approval)
+  const barredEditor = explainBarredEditor(approval)
   const hiddenActions = describeHiddenActions(approval.hiddenRelatedActions)
   const after = approval.local
     ? ['The client executes it, if it still waits or asks again']
@@ -250,6 +254,7 @@ export function ApprovalForm({ approval, submit, session }: Props) {
       )}
       <ChangedFacts approval={approval} />
       <EarlierDecisions approval={approval} />
+      {open && barredEditor && <p className={css.changed}>{barredEditor}</p>}
       {unrepaired && open && (
         <p className={css.changed}>
           The requested arguments do not fit the tool’s schema ({argumentErrors}). Edit them before you approve, or
@@ -277,11 +282,14 @@ export function ApprovalForm({ approval, submit, session }: Props) {
               {draft ? 'Discard edits' : 'Edit arguments'}
             </Button>
           )}
+          {open && !voted && noEdits && <p className="quiet">{noEdits}</p>}
           {edited.length > 0 && faulty.length === 0 && (
             <p className={css.changed}>
               You have edited the arguments.{' '}
               {votes(approval).length > 0 &&
                 `${joinWords(votes(approval).map(({ by }) => name(by)))} must approve again, because the earlier approval covered the old arguments.`}
+              {!!approval.terms?.granted?.length &&
+                ' This voids the call’s earlier approval. If its rule still applies, it asks again, and the safe defaults then require another approver than you.'}
             </p>
           )}
         </section>
