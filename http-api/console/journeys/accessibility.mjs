@@ -14,8 +14,7 @@ export async function assertAccessible(page, name, { strict = false } = {}) {
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(AXE)
   for (const [theme, rules] of Object.entries(THEMES)) {
     await page.evaluate((wanted) => { document.documentElement.dataset.theme = wanted }, theme)
-    // React Aria keeps an announcement for some seconds, even after the button that it names is gone.
-    const violations = await page.evaluate((options) => window.axe.run({ exclude: ['[data-live-announcer]'] }, options).then((all) => all.violations), { ...rules, resultTypes: ['violations'] })
+    const violations = await page.evaluate((options) => window.axe.run(document, options).then((all) => all.violations), { ...rules, resultTypes: ['violations'] })
     if (process.env.PICTURES) await page.screenshot({ fullPage: strict, path: join(process.env.PICTURES, `${name}${theme === 'dark' ? '-dark' : ''}.png`) })
     const serious = violations.filter(({ impact }) => strict || ['serious', 'critical'].includes(impact))
     assert.deepEqual(serious.map((it) => `${name}, ${theme}: ${it.id} ${it.nodes[0].html.slice(0, 120)}`), [])

@@ -177,7 +177,7 @@ export const dailyJourneys = {
     await lead.getByRole('heading', { name: 'Cost by hour' }).waitFor()
     const row = lead
       .getByRole('table', { name: 'Usage by agent' })
-      .getByRole('row', { name: new RegExp(`^${name} .* 45%`) })
+      .getByRole('row', { name: new RegExp(`^${name} .* 45% .* tokens at the full price`) })
     await row.waitFor()
     await assertAccessibleAtBothWidths(lead, 'usage-by-hour')
     await row.getByRole('link', { name: 'List misses' }).click()

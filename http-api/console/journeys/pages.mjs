@@ -42,7 +42,7 @@ export const pageJourneys = {
     for (const [name, path] of Object.entries(pages)) {
       if (process.env.SIGNALBOX_TIER === 'default' && !MAIN_PAGES.has(name)) continue
       await page.goto(env.url + path)
-      await page.getByRole('heading', { level: 1 }).first().waitFor()
+      await page.getByRole('heading', { level: 1, name: /^(?!Loading)/ }).first().waitFor()
       if (name === 'workflow') await page.locator('[data-step]').nth(1).click()
       if (name === 'approval') await page.locator('[data-doubt]', { hasText: ACCOUNT }).waitFor()
       if (name === 'try') {
@@ -50,7 +50,7 @@ export const pageJourneys = {
         await page.getByText('Test completed').waitFor()
       }
       await page.evaluate(still)
-      assert.doesNotMatch(await page.getByRole('heading', { level: 1 }).first().innerText(), /failed to load|not found|access denied/i, path)
+      assert.doesNotMatch(await page.getByRole('heading', { level: 1, name: /^(?!Loading)/ }).first().innerText(), /failed to load|not found|access denied/i, path)
       await page.evaluate(AXE)
       for (const [theme, rules] of Object.entries(THEMES)) {
         await page.evaluate((wanted) => { document.documentElement.dataset.theme = wanted }, theme)

@@ -17,7 +17,7 @@ const REVIEW = '/workflows/compliance/pull-request-review'
 async function take(env, key, path, name, prepare, check = false) {
   const page = await env.signedIn(key)
   await page.goto(env.url + path)
-  await page.getByRole('heading', { level: 1 }).first().waitFor()
+  await page.getByRole('heading', { level: 1, name: /^(?!Loading)/ }).first().waitFor()
   await prepare?.(page)
   await page.getByText(/^Loading …$/).first().waitFor({ state: 'hidden' })
   await page.evaluate(still)

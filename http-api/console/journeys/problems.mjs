@@ -63,7 +63,7 @@ export const problemJourneys = {
     ]) {
       await user.press(page, 'button', action)
       await page.getByRole('status').getByText(state, { exact: true }).waitFor()
-      await page.locator('[data-pending]').first().waitFor({ state: 'hidden' })
+      await page.locator('button[aria-disabled=true]').first().waitFor({ state: 'hidden' })
     }
     await user.press(page, 'link', '12 runs')
     await page.getByRole('status').getByText('12 runs', { exact: true }).waitFor()

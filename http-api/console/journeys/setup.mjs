@@ -258,7 +258,7 @@ async function checkNavigation(env, teamKey) {
     const paths = new Set(['/', '/account'])
     for (const path of paths) {
       await page.goto(env.url + path)
-      assert.doesNotMatch(await page.getByRole('heading', { level: 1 }).first().innerText(), /denied|failed/, path)
+      assert.doesNotMatch(await page.getByRole('heading', { level: 1, name: /^(?!Loading)/ }).first().innerText(), /denied|failed/, path)
       await entries.getByText('Usage').waitFor()
       for (const next of await page.getByRole('navigation').getByRole('link').evaluateAll((all) => all.map(({ pathname }) => pathname))) paths.add(next)
     }

@@ -143,6 +143,7 @@ export const teamJourneys = {
       const runs = page.getByRole('region', { name: 'Runs' })
       await runs.getByText('Completed').waitFor()
       await page.getByRole('heading', { name: '1 active run' }).waitFor()
+      await page.getByText('The list hides 1 active run of chats').waitFor()
       await user.press(page, 'link', 'Runs or standalone calls are awaiting approval')
       await runs.getByText('Awaiting approval').waitFor()
       await user.press(page, 'link', 'Approvals')

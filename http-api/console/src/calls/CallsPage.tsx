@@ -7,6 +7,7 @@ import { ContentResults } from '../search/ContentResults'
 import { useContentSearch } from '../search/useContentSearch'
 import { ChoiceFilter, List, PeriodFilter } from '../ui/List'
 import { byAmount } from '../ui/listState'
+import { Notice } from '../ui/Notice'
 import { Picker } from '../ui/Picker'
 import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
@@ -49,7 +50,7 @@ export default function CallsPage() {
   const seen = [filters.status ?? '200', ...calls.rows.map(({ status }) => String(status))]
   const statuses = { ...Object.fromEntries(seen.map((status) => [status, `Failed (${status})`])), ...STATUSES }
   const content = useContentSearch(filters.id ?? '', filters)
-  const empty = Object.keys(filters).some((name) => name !== 'orderBy')
+  const empty = filters.id ? 'No call that you may see has this ID. Matches in messages are listed above.' : Object.keys(filters).some((name) => name !== 'orderBy')
     ? 'No call that you may see matches these filters.'
     : <>There is no call that you may see. <Link to="/playground">Make a first call in the playground.</Link></>
   const lead = (
@@ -63,11 +64,17 @@ export default function CallsPage() {
     <Page title="Calls" lead={lead}>
       <List label="Model calls" noun="call" address={address} list={calls} usualOrder="-startedAt" empty={empty}
         layout={{ columns: COLUMNS, of: ({ id }) => id }}
-        search={{ name: 'id', label: 'Search calls', placeholder: 'Phrase, number or ID', submit: content.start }}
+        search={{ name: 'id', label: 'Search calls', placeholder: 'Phrase, number or ID', matches: 'with this ID', submit: content.start }}
         filters={{ names: ['status'], fields: <ChoiceFilter address={address} name="status" label="Status" none="Any status" options={statuses} /> }}
         moreFilters={<><OwnerFilters filters={filters} onChange={address.change} /><ThreadFilter address={address} /><PeriodFilter address={address} /></>}
         describe={(name, value) => (name === 'status' ? statuses[value] : name === 'cache' && value === 'missed' ? 'Missed the cache' : undefined)}>
         <ContentResults search={content} />
+        {filters.cache === 'missed' && calls.rows.length > 0 && (
+          <Notice>
+            These calls paid the full price for most of their input. A call that continues a thread shows the cause when you open it.
+            For other calls, look for a changed model or tool, or for changing text near the start of the instructions.
+          </Notice>
+        )}
       </List>
     </Page>
   )

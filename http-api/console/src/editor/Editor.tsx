@@ -60,6 +60,9 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
   // A moved step has a new path, so the selection falls back to its name.
   const blocks = [...every(good.main)]
   const block = blocks.find(({ path }) => key(path) === selected) ?? blocks.find(({ name }) => name === selected.split('/').at(-1)) ?? null
+  // A renamed step keeps its form, because the focus is on its way to another field of it.
+  const [renamed, setRenamed] = useState<{ path: string; formKey: string | null }>()
+  const formKey = block && (key(block.path) === renamed?.path ? renamed.formKey : key(block.path))
 
   const own = useMemo(() => check(text), [text])
   const verdict = useValidation(text, good, own.length === 0)
@@ -198,8 +201,13 @@ export function Editor({ namespace, name, published, newest, begun }: Props) {
           </div>
           <TabPanel id="step" className={css.panel!}>
             {problems}
-            {block ? <Suspense fallback={<p className="quiet">Loading …</p>}><Form key={key(block.path)} workflow={good} block={block} sample={sample} catalog={catalog} onward={onward(good, block, rearrange)} edit={edit}
-              rename={(name) => { if (edit(`Renamed ${heading(block.name)}`, renameStep(block.path, name, catalog))) setSelected(key([...block.path.slice(0, -1), name])) }}
+            {block ? <Suspense fallback={<p className="quiet">Loading …</p>}><Form key={formKey} workflow={good} block={block} sample={sample} catalog={catalog} onward={onward(good, block, rearrange)} edit={edit}
+              rename={(name) => {
+                if (!edit(`Renamed ${heading(block.name)}`, renameStep(block.path, name, catalog))) return
+                const path = key([...block.path.slice(0, -1), name])
+                setSelected(path)
+                setRenamed({ path, formKey })
+              }}
               remove={() => {
                 const [index, { blocks }] = [block.path.at(-2) as number, listAt(good, block.path.slice(0, -2))!]
                 const next = (blocks[index + 1] ?? blocks[index - 1])?.name

@@ -34,8 +34,21 @@ export function Field({ label, value: source, hint, code, long, seen = null, sav
   const formula = draft.trim().startsWith('${')
   const outcome = useEvaluation(here && formula ? bare(draft) : null, seen?.values ?? null)
   const done = (now = draft) => { if (now !== value) save(names.parse(now)) }
+  // The caret is counted from the end, which an insertion does not move. It also outlives an input that grows into a text area.
+  const afterCaret = useRef(0)
+  const caretIn = (text: string) => Math.max(0, text.length - afterCaret.current)
+  const leave = () => {
+    afterCaret.current = draft.length - (input.current?.selectionStart ?? draft.length)
+    setHere(false)
+    done()
+  }
+  const resume = () => {
+    const field = input.current!
+    field.focus()
+    field.setSelectionRange(caretIn(field.value), caretIn(field.value))
+  }
   const insert = (path: string) => {
-    const at = input.current?.selectionStart ?? draft.length
+    const at = caretIn(draft)
     const inside = formula && at > draft.indexOf('${') + 1 && at <= draft.lastIndexOf('}')
     const reference = names.show(`\${ ${path} }`)
     const next = draft.trim() === '' ? reference : `${draft.slice(0, at)}${inside ? path : reference}${draft.slice(at)}`
@@ -44,12 +57,12 @@ export function Field({ label, value: source, hint, code, long, seen = null, sav
   }
   const rows = Math.min(8, Math.max(value.split('\n').length, Math.ceil(value.length / 44)))
   return (
-    <TextField className={css.field!} value={draft} onChange={setDraft} onFocus={() => setHere(true)} onBlur={() => { setHere(false); done() }}>
+    <TextField className={css.field!} value={draft} onChange={setDraft} onFocus={() => setHere(true)} onBlur={leave}>
       <span className={css.head}>
         <Label>{label}</Label>
         {formula && <span className={css.formula}><Formula size={13} aria-hidden />expression</span>}
         {value !== source && <Button className={css.small!} aria-label={`Edit ${label} as an expression`} onPress={() => setAsSource(true)}><Formula size={13} /></Button>}
-        {seen && <ValueMenu label={label} values={seen.known} insert={insert} />}
+        {seen && <ValueMenu label={label} values={seen.known} insert={insert} onInserted={resume} />}
         {remove && <Button className={css.small!} aria-label={`Remove ${label}`} onPress={remove}><Close size={13} /></Button>}
       </span>
       {long || rows > 1

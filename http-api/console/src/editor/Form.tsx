@@ -50,7 +50,7 @@ export function Form({ workflow, block, sample, catalog, onward, edit, rename, r
   const inner = retried(block)
   const call = inner ?? block
   const fields = [...(inner ? fieldsOf(inner).map((field) => ({ field, of: inner })) : []), ...fieldsOf(block).map((field) => ({ field, of: block }))]
-  const id = (of: Block, { keys }: Known) => `${of.name} ${keys.join('.')}`
+  const id = (of: Block, { keys }: Known) => `${of === block} ${keys.join('.')}`
   const isGenerated = (of: Block, { keys }: Known) => keys.join('.') === 'export.as' && onlySavesValues(exportOf(workflow, of))
   const shown = ({ field, of }: (typeof fields)[number]) => field.wanted || (nodeAt(of, field.keys) !== undefined && !isGenerated(of, field)) || opened.includes(id(of, field))
   const rest = fields.filter((one) => !shown(one) && (one.of === block || !['input.from', 'output.as', 'export.as', 'timeout.after', 'metadata.signalbox.labels', 'if'].includes(one.field.keys.join('.'))))

@@ -17,7 +17,7 @@ import { initialValue, type Schema } from '../workflows/schema'
 import { Json, SchemaField } from '../workflows/SchemaForm'
 import css from './TestPanel.module.css'
 import { mocksFromHistory, type StandIn } from './mocks'
-import { editableFields, readFields } from './testFields'
+import { editableFields, readFields, withDeclaredTypes } from './testFields'
 import { TestValue } from './TestValue'
 import type { useTestRun } from './useTestRun'
 
@@ -42,7 +42,7 @@ async function readHistory(id: string): Promise<HistoryEvent[]> {
 export default function TestPanel({ trial: { given, give, played, current, play, isPending, error }, flow, block, run }: Props) {
   const { workflow } = flow
   const schema = (restoreDigits(workflow.document.clone()).toJS() as { input?: { schema?: { document?: Schema } } } | null)?.input?.schema?.document
-  const input = given.input ?? (schema && initialValue(schema))
+  const input = withDeclaredTypes(given.input, schema) ?? (schema && initialValue(schema))
   // The fields keep their own state, so they are remounted when results are loaded from a run.
   const [taken, setTaken] = useState(0)
   const take = useMutation({

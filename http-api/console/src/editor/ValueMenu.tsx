@@ -1,3 +1,4 @@
+import { useRef } from 'react'
 import { Button, Header, Menu, MenuItem, MenuSection, MenuTrigger, Popover } from 'react-aria-components'
 import { Add } from '../ui/icons'
 import type { Suggestion } from '../workflow/suggestions'
@@ -9,20 +10,32 @@ interface Props {
   label: string
   values: Suggestion[]
   insert: (path: string) => void
+  /** Called when the menu has closed after an insertion. */
+  onInserted: () => void
 }
 
 /** Offers the values that a field can read, under the names of the steps that they come from. */
-export function ValueMenu({ label, values, insert }: Props) {
+export function ValueMenu({ label, values, insert, onInserted }: Props) {
+  const hasInserted = useRef(false)
   const offered = values.filter(({ isReplaced }) => !isReplaced)
   if (offered.length === 0) return null
+  function choose(path: string) {
+    hasInserted.current = true
+    insert(path)
+  }
+  // A menu holds the focus until it has closed, and then gives it to its button.
+  function passFocus() {
+    if (hasInserted.current) onInserted()
+    hasInserted.current = false
+  }
   return (
     <MenuTrigger>
-      <Button className={css.small!} aria-label={`Insert a value into ${label}`}>
+      <Button className={css.small!} aria-label={`Insert a value into ${label}`} onFocus={passFocus}>
         <Add size={13} />
         value
       </Button>
       <Popover className={slot.popover!} placement="bottom end">
-        <Menu aria-label="Available values" className={slot.menu!} onAction={(path) => insert(String(path))}>
+        <Menu aria-label="Available values" className={slot.menu!} onAction={(path) => choose(String(path))}>
           {[...new Set(offered.map(({ group }) => group))].map((group) => (
             <MenuSection key={group}>
               <Header className={slot.group!}>{group}</Header>

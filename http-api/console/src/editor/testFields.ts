@@ -1,7 +1,9 @@
+import { parseNumber } from '../api/exactJson'
 import { positionalOrigins, type DataFlow } from '../workflow/dataFlow'
 import type { FieldRead } from '../workflow/fieldReads'
 import { addressOf, editableArguments, soleOutput } from '../workflow/namedValues'
 import { fieldSchema, resultSchema, templateSchema, UNKNOWN } from '../workflow/outputs'
+import { partOf } from '../workflow/sample'
 import { isStructured } from '../workflow/scalar'
 import { same, value, type Block } from '../workflow/tree'
 import type { Schema } from '../workflows/schema'
@@ -48,6 +50,16 @@ export function editableFields(flow: DataFlow, block: Block): TestField[] {
     keys: [name],
     schema: parameters.properties?.[name] ?? UNKNOWN,
   }))
+}
+
+/** Converts the fields of a test's input that were entered before their type changed between text and number. */
+export function withDeclaredTypes(input: unknown, schema: Schema | undefined): unknown {
+  return Object.entries(schema?.properties ?? {}).reduce((whole, [name, field]) => {
+    const old = partOf(whole, name)
+    if (typeof old === 'number' && field?.type === 'string') return withField(whole, [name], String(old))
+    const isNumeric = field?.type === 'number' || field?.type === 'integer'
+    return typeof old === 'string' && isNumeric ? withField(whole, [name], parseNumber(old) ?? old) : whole
+  }, input)
 }
 
 /** Returns a copy of a value with one field set, or removed if it is undefined. */

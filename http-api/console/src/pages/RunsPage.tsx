@@ -79,6 +79,10 @@ export default function RunsPage() {
   const held = useCount({ status: 'waiting', waitingFor: 'approval' })
   const paused = useCount({ status: 'suspended' })
   const active = counts && counts.running + Math.max(counts.waiting, held) + Math.max(counts.suspended, paused)
+  const listed =
+    useCount({ status: 'waiting', waitingFor: 'approval', hidden: false }, held) +
+    useCount({ status: 'suspended', hidden: false }, paused)
+  const standalone = values.hidden === 'true' ? 0 : held + paused - listed
   const cases = caseSearchOf(values)
   const hasCases = cases && list.rows.some(({ id, labels }) => (cases.crew || isJobId(id)) && !labels[REPLAY_LABEL])
   const chooseStatus = (id: string) =>
@@ -106,7 +110,13 @@ export default function RunsPage() {
         list={list}
         usualOrder="-startedAt"
         layout={{ columns: COLUMNS, of: ({ id }) => id, dark: true }}
-        search={{ name: 'q', label: 'Search runs', placeholder: 'Phrase, name or ID', submit: content.start }}
+        search={{
+          name: 'q',
+          label: 'Search runs',
+          placeholder: 'Phrase, name or ID',
+          matches: 'with this name, label or ID',
+          submit: content.start,
+        }}
         filters={{
           names: ['status', 'waitingFor', ...(values.workflow && values.namespace ? ['workflow', 'namespace'] : [])],
           fields: (
@@ -146,6 +156,14 @@ export default function RunsPage() {
         empty={<NoRuns search={values} showStandalone={() => change({ hidden: 'true' })} />}
       >
         <ContentResults search={content} />
+        {standalone > 0 && !values.q && (
+          <p>
+            The list hides {countOf(standalone, 'active run')} of chats and standalone calls.{' '}
+            <Link to="/runs" search={{ ...values, hidden: true } as never}>
+              Include them
+            </Link>
+          </p>
+        )}
       </List>
     </Page>
   )
@@ -172,9 +190,12 @@ function WorkflowFilter({ address: { values, change } }: { address: ListAddress 
   )
 }
 
-function useCount(filter: { status: 'waiting' | 'suspended'; waitingFor?: 'approval' }): number {
-  const query = read('/v1/runs', { query: { ...filter, hidden: true, count: true, limit: 1 } })
-  return useQuery({ ...query, refetchInterval: POLL_INTERVAL_MS }).data?.total ?? 0
+function useCount(
+  filter: { status: 'waiting' | 'suspended'; waitingFor?: 'approval'; hidden?: false },
+  untilKnown = 0,
+): number {
+  const query = read('/v1/runs', { query: { hidden: true, ...filter, count: true, limit: 1 } })
+  return useQuery({ ...query, refetchInterval: POLL_INTERVAL_MS }).data?.total ?? untilKnown
 }
 
 const have = (count: number, noun: string) => `${countOf(count, noun)} ${count === 1 ? 'has' : 'have'}`

@@ -79,7 +79,8 @@ function ProblemView({ id }: { id: string }) {
           {isResolved ? 'Reopen' : 'Resolve'}
         </Button>
       )}
-      {!isDegradation(problem) && <RepairButton problem={problem} />}
+      {/* A repair can still include the runs that were dismissed with their problem. */}
+      {!isDegradation(problem) && (!!problem.unfinishedRuns || isResolved) && <RepairButton problem={problem} />}
     </>
   )
   return (

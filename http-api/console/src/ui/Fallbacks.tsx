@@ -30,5 +30,5 @@ export function NotFoundPage() {
 }
 
 export function LoadingPage() {
-  return <Page><p className="quiet" role="status">Loading …</p></Page>
+  return <Page><div className="quiet" role="status"><h1 style={{ font: 'inherit' }}>Loading …</h1></div></Page>
 }

@@ -11,7 +11,12 @@ import { Table, type Column } from './Table'
 import { fromLocalTime, timestamp, toLocalTime } from './time'
 import type { ListAddress, ListRows } from './useListRows'
 
-type SearchProps = Omit<ComponentProps<typeof SearchBox>, 'words' | 'find'> & { name: string; maxLength?: number }
+type SearchProps = Omit<ComponentProps<typeof SearchBox>, 'words' | 'find'> & {
+  name: string
+  maxLength?: number
+  /** Follows the count during a search, if the page also shows matches of another kind. */
+  matches?: string
+}
 
 /** The rows are a table, or else the content of a narrow list that stands beside the chosen row. */
 type Layout<T> =
@@ -50,6 +55,7 @@ export function List<T>(props: ListProps<T>) {
   const [isOpen, setOpen] = useState(false)
   const panel = useId()
   const isTable = 'columns' in layout
+  const matching = search?.matches && values[search.name] ? ` ${search.matches}` : ''
   const behindButton = (isPhone && filters) || moreFilters
 
   const active = Object.keys(values).filter((name) => name !== 'orderBy' && describe?.(name, values[name]!) !== false)
@@ -95,7 +101,7 @@ export function List<T>(props: ListProps<T>) {
       </div>
       {props.children}
       <div className={css.summary}>
-        <p role="status">{total && !list.isOutdated ? describeTotal(total, noun) : !error && 'Loading …'}</p>
+        <p role="status">{total && !list.isOutdated ? describeTotal(total, noun) + matching : !error && 'Loading …'}</p>
         {chips.map((name) => (
           <button
             key={name}

@@ -82,14 +82,16 @@ function SearchField({ label, hint, placeholder, optional, allowCustom = false, 
       {hint && <Text slot="description" className="quiet">{hint}</Text>}
       {error && <Text slot="errorMessage" className={css.error}>{error}</Text>}
       <Popover className={css.popover!} maxHeight={280} offset={4}>
-        <ListBox<Choice> renderEmptyState={() => <p className={css.empty}>{search ? 'Nothing matches.' : empty ?? 'There is nothing to choose from.'}</p>}>
-          {({ value, label: name = value, description }) => (
-            <ListBoxItem id={value} textValue={name} className={css.option!}>
-              <span>{name}</span>
-              {description && <span className={css.description}>{description}</span>}
-            </ListBoxItem>
-          )}
-        </ListBox>
+        <section aria-label="Choices">
+          <ListBox<Choice> renderEmptyState={() => <p className={css.empty}>{search ? 'Nothing matches.' : empty ?? 'There is nothing to choose from.'}</p>}>
+            {({ value, label: name = value, description }) => (
+              <ListBoxItem id={value} textValue={name} className={css.option!}>
+                <span>{name}</span>
+                {description && <span className={css.description}>{description}</span>}
+              </ListBoxItem>
+            )}
+          </ListBox>
+        </section>
       </Popover>
     </ComboBox>
   )

@@ -6,6 +6,7 @@ import { countOf } from '../ui/quantities'
 import { dollars } from '../ui/runs'
 import { Card, Table, type Column } from '../ui/Table'
 import { useLongList } from '../ui/useLongList'
+import { missesCache } from './cacheLoss'
 import { cachedShare, dailySeries, DIMENSIONS, formatDay, groupRows, INTERVALS, intervalsOf, METRICS, sumRows, timesOf } from './report'
 import type { Dimension, Group, Interval, Metric, Period, Totals, UsageFilters, UsageRow } from './report'
 import { RiseCauses } from './RiseCauses'
@@ -14,9 +15,6 @@ import css from './Usage.module.css'
 const DailyChart = lazy(() => import('./DailyChart'))
 
 const ROWS_PER_PAGE = 10
-
-/** Providers cache no shorter prompt. */
-const MIN_CACHED_TOKENS = 1024
 
 /** The dimension that a click on a name opens next. */
 const NEXT_DIMENSION: Record<Dimension, Dimension> = { team: 'key', person: 'model', key: 'model', agent: 'model', endUser: 'model', model: 'team' }
@@ -35,7 +33,7 @@ function totalColumns(callsOf: (group: Group) => object | undefined): Column<Gro
     { name: 'Cost per call', figures: true, show: ({ cost, calls, unpriced }) => (calls > unpriced ? dollars(cost / (calls - unpriced)) : '–') },
     { name: 'Cached input', figures: true, show: (group) => {
       const filters = callsOf(group)
-      return <div>{cachedShare(group)}{filters && group.input - group.cached >= MIN_CACHED_TOKENS && <p className={css.misses}><Link to="/calls" search={{ ...filters, cache: 'missed' } as never}>List misses</Link></p>}</div>
+      return <div>{cachedShare(group)}{filters && missesCache(group) && <p className={css.misses}>{countOf(group.input - group.cached, 'token')}<br />at the full price<br /><Link to="/calls" search={{ ...filters, cache: 'missed' } as never}>List misses</Link></p>}</div>
     } },
   ]
 }

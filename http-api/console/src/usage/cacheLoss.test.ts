@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { findCacheLosses } from './cacheLoss'
-import { groupRows, type UsageRow } from './report'
+import { findCacheLosses, missesCache } from './cacheLoss'
+import { groupRows, sumRows, type UsageRow } from './report'
 
 /** Each pair has the input and the cached tokens of the ten calls of one hour. */
 const hoursOf = (agent: string, ...hours: [number, number][]) =>
@@ -25,4 +25,10 @@ test('a loss of cache hits is dated, and neither longer prompts nor a recovery c
   ]
   const losses = findCacheLosses(groupRows(rows, 'agent', 'calls'), 'hour')
   expect(losses.map(({ group, since }) => [group.name, since])).toEqual([['lost', '2028-01-02T02:00:00Z']])
+})
+
+test('only a group with a low share of cached input has misses to list', () => {
+  expect(missesCache(sumRows(hoursOf('lost', [2000, 1800], [2000, 0])))).toBe(true)
+  expect(missesCache(sumRows(hoursOf('healthy', [2000, 1800])))).toBe(false)
+  expect(missesCache(sumRows(hoursOf('tiny', [50, 0])))).toBe(false)
 })

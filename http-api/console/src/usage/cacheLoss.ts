@@ -13,6 +13,16 @@ export interface CacheLoss {
 /** Fewer calls on either side say nothing about a trend. */
 const MIN_CALLS = 5
 
+/** Providers cache no shorter prompt. */
+const MIN_CACHED_TOKENS = 1024
+
+/** New messages are never cached, so a healthy group also pays the full price for a part of its input. */
+const HEALTHY_SHARE = 0.75
+
+/** Whether so little of a group's input came from the cache that its misses deserve a look. */
+export const missesCache = ({ input, cached }: Totals): boolean =>
+  input - cached >= MIN_CACHED_TOKENS && cached < HEALTHY_SHARE * input
+
 /** Applies the rule by which the gateway names the cause of a cost problem. A share that falls because prompts grow is no loss. */
 function lostPerCall(before: Totals, after: Totals): number {
   if (Math.min(before.calls, after.calls) < MIN_CALLS) return 0

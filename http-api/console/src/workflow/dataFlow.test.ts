@@ -11,7 +11,7 @@ import { apply } from './text'
 import { read } from './tree'
 
 const catalog: Catalog = {
-  tools: [{ name: 'shop.order', result: { properties: { paid: { type: 'boolean' } } } }],
+  tools: [{ name: 'shop.order', parameters: { properties: { count: { type: 'integer' }, note: { type: 'string' } } }, result: { properties: { paid: { type: 'boolean' } } } }],
   agents: [{ name: 'critic', outputSchema: { properties: { verdict: { enum: ['good', 'bad'] } } } }],
 }
 const APPROVAL = "ask: { call: approval, with: { title: Pay, approvers: ['role:boss'] } }"
@@ -118,4 +118,14 @@ it.each([
   ['${ { id: now } }', '${ { id: now } }'],
 ])('%s reads from a variable as %s', (text, rebased) => {
   expect(rebase(text, expressionsIn(text), ({ root }) => (root === '.' ? '$v' : undefined))).toBe(rebased)
+})
+
+it('warns about text in a numeric argument', () => {
+  const order = (name: string, jq: string) => definition(`buy: { call: tool, with: { tool: shop.order, arguments: { ${name}: '\${ ${jq} }' } } }`)
+  for (const jq of ['.order', '$workflow.input.order']) {
+    expect(warnings(INPUT + order('count', jq))).toEqual(['“Buy” needs a number for “Count”, but “order” is text. Change its type to Number in the Inputs tab.'])
+  }
+  expect(warnings(INPUT.replace('string', 'number') + order('count', '.order'))).toEqual([])
+  expect(warnings(INPUT + order('count', '.order | tonumber'))).toEqual([])
+  expect(warnings(INPUT + order('note', '.order'))).toEqual([])
 })

@@ -18,7 +18,7 @@ import { replacedIngredient, replacementOf, replacementsAt } from './replacement
 import { childPath } from './sample'
 import type { Site } from './sites'
 import { describeAddress } from './suggestions'
-import type { Block } from './tree'
+import { value, type Block } from './tree'
 
 const quote = ({ name }: Block) => `“${heading(name)}”`
 const finding = (block: Block, message: string): Finding => ({ message, at: block.nameAt, path: block.path })
@@ -77,7 +77,7 @@ export function fieldErrors(flow: DataFlow): Finding[] {
   return [...empty, ...stale]
 }
 
-/** Warns about reads of a field that does not exist, of a step that may not have run, and of a value before its edit. */
+/** Warns about reads of a field that does not exist or has the wrong type, of a step that may not have run, and of a value before its edit. */
 export const fieldWarnings = (flow: DataFlow): Finding[] =>
   checkReads(
     flow,
@@ -128,10 +128,25 @@ function describeMistake(flow: DataFlow, site: Site, read: FieldRead): string | 
   const path = read.keys.reduce<string>(childPath, read.root)
   const found = origins.map(({ schema }) => fieldSchema(schema, keys)).filter((schema) => schema !== null)
   if (found.length === 0) return `reads ${path}, ${describeAbsence(origins[0]!, keys)}`
+  if (found.every(({ type }) => type === 'string') && needsNumber(flow, site, read)) {
+    const remedy = origins.some(({ block }) => block)
+      ? 'Choose another value.'
+      : 'Change its type to Number in the Inputs tab.'
+    return `needs a number for “${heading(String(site.keys.at(-1)))}”, but “${keys.join('.')}” is text. ${remedy}`
+  }
   const choices = found.every((schema) => Array.isArray(schema.enum)) ? found.flatMap((schema) => schema.enum!) : null
   if (read.comparedWith === undefined || !choices || choices.includes(read.comparedWith)) return null
   const possible = [...new Set(choices)].map((choice) => JSON.stringify(choice))
   return `compares ${path} with ${JSON.stringify(read.comparedWith)}, but its value is ${joinWords(possible, 'or')}.`
+}
+
+/** Whether a read is the whole value of a tool's numeric argument. */
+function needsNumber({ catalog }: DataFlow, { block, keys, text }: Site, { from, end }: FieldRead): boolean {
+  const tool = catalog.tools.find(({ name }) => name === value(block?.task ?? null, 'with', 'tool'))
+  const isWhole = /^\s*\$\{\s*\}\s*$/.test(text.slice(0, from) + text.slice(end))
+  if (!tool?.parameters || keys[1] !== 'arguments' || !isWhole) return false
+  const type = fieldSchema(tool.parameters as Schema, keys.slice(2))?.type
+  return type === 'number' || type === 'integer'
 }
 
 function describeAbsence({ block, schema }: Source, keys: FieldRead['keys']): string {
