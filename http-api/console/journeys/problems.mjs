@@ -42,9 +42,8 @@ export const problemJourneys = {
       CUSTOMERS.filter((customer) => !csv.includes(customer)),
       [],
     )
-    await user.press(page, 'button', 'Repair …')
-    await page.getByText('The repair does not cover 12 other runs.').waitFor()
-    assert.ok(await page.getByRole('button', { name: 'Repair', exact: true }).isDisabled())
+    // A repair never sends a chat again.
+    assert.equal(await page.getByRole('button', { name: 'Repair …' }).count(), 0)
   },
 
   async 'a problem is muted, resolved and reopened, and lists its runs'({ env, page }) {
