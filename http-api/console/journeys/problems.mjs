@@ -42,9 +42,8 @@ export const problemJourneys = {
       CUSTOMERS.filter((customer) => !csv.includes(customer)),
       [],
     )
-    await user.press(page, 'button', 'Repair …')
-    await page.getByText('The repair does not cover 12 other runs.').waitFor()
-    assert.ok(await page.getByRole('button', { name: 'Repair', exact: true }).isDisabled())
+    // A repair never sends a chat again.
+    assert.equal(await page.getByRole('button', { name: 'Repair …' }).count(), 0)
   },
 
   async 'a problem is muted, resolved and reopened, and lists its runs'({ env, page }) {
@@ -63,7 +62,7 @@ export const problemJourneys = {
     ]) {
       await user.press(page, 'button', action)
       await page.getByRole('status').getByText(state, { exact: true }).waitFor()
-      await page.locator('[data-pending]').first().waitFor({ state: 'hidden' })
+      await page.locator('button[aria-disabled=true]').first().waitFor({ state: 'hidden' })
     }
     await user.press(page, 'link', '12 runs')
     await page.getByRole('status').getByText('12 runs', { exact: true }).waitFor()

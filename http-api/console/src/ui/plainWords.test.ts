@@ -4,6 +4,7 @@ import { describeRule, plainWords } from './plainWords'
 test.each([
   ['app reaches a limit (budget:team:ads:service:ads:app:day)', 'app reaches a limit (the cap of ads/app)'],
   ['budget:nightly', 'The budget nightly'],
+  ['It is held by policy:team-ads--spend/big.', 'It is held by the rule big of the policy spend of the team ads.'],
   ['It is denied (policy:refunds/large).', 'It is denied (the rule large of the policy refunds).'],
   ['Ask role:team:ads or user:ann@example.com.', 'Ask anyone with the role team:ads or ann@example.com.'],
   ['service:ads/app: openai/gpt-5 fails', 'ads/app (service): openai/gpt-5 fails'],

@@ -29,6 +29,10 @@ const BUILT_IN_WORKFLOWS: Record<string, string> = {
 
 const REPLACEMENTS: [RegExp, (match: string, ...groups: string[]) => string][] = [
   [TEAM_BUDGET, describeBudget],
+  [
+    /\bpolicy:team-([\w.-]+?)--([\w.-]+)\/([\w.-]*\w)/g,
+    (_, team, policy, rule) => `the rule ${rule} of the policy ${policy} of the team ${team}`,
+  ],
   [/\bpolicy:([\w.:-]+)\/([\w.-]*\w)/g, (_, policy, rule) => `the rule ${rule} of the policy ${policy}`],
   [/(?<![\w:])(budget|guardrail|policy):([\w./-]*\w)(?![\w./-]*:\w)/g, (_, kind, name) => `the ${kind} ${name}`],
   [/(?<![\w:/])role:([\w.:@-]*\w)/g, (_, role) => `anyone with the role ${role}`],

@@ -6,6 +6,7 @@ import { countOf } from '../ui/quantities'
 import { dollars } from '../ui/runs'
 import { Card, Table, type Column } from '../ui/Table'
 import { useLongList } from '../ui/useLongList'
+import { missesCache } from './cacheLoss'
 import { MissesLink } from './MissesLink'
 import { cachedShare, dailySeries, DIMENSIONS, formatDay, groupRows, INTERVALS, intervalsOf, METRICS, sumRows, timesOf } from './report'
 import type { Dimension, Group, Interval, Metric, Period, Totals, UsageFilters, UsageRow } from './report'
@@ -33,7 +34,8 @@ function totalColumns(callsOf: (group: Group) => object | undefined, listsMisses
     { name: 'Cost per call', figures: true, show: ({ cost, calls, unpriced }) => (calls > unpriced ? dollars(cost / (calls - unpriced)) : '–') },
     { name: 'Cached input', figures: true, show: (group) => {
       const filters = callsOf(group)
-      return <div>{cachedShare(group)}{filters && listsMisses && <MissesLink totals={group} filters={filters} />}</div>
+      const misses = missesCache(group) && <><p className={css.misses}>{countOf(group.input - group.cached, 'token')}<br />at the full price</p>{filters && listsMisses && <MissesLink totals={group} filters={filters} />}</>
+      return <div>{cachedShare(group)}{misses}</div>
     } },
   ]
 }
