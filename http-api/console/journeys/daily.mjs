@@ -169,7 +169,8 @@ export const dailyJourneys = {
     let sessions = 0
     const talk = (content) =>
       env.request('POST', `/v1/agents/${name}/sessions/s${++sessions}/messages`, { content }, key)
-    while (sessions < 28) await talk(sessions < 14 ? 'warm' : 'cold')
+    // The monitor may total all of these at once, and their average must then be under half a cold call's cost.
+    while (sessions < 56) await talk(sessions < 42 ? 'warm' : 'cold')
     const lead = await open('/usage', leadKey)
     await user.choose(lead, 'Period', 'Today')
     await user.choose(lead, 'Interval', 'Hour')
@@ -177,7 +178,7 @@ export const dailyJourneys = {
     await lead.getByRole('heading', { name: 'Cost by hour' }).waitFor()
     const row = lead
       .getByRole('table', { name: 'Usage by agent' })
-      .getByRole('row', { name: new RegExp(`^${name} .* 45% .* tokens at the full price`) })
+      .getByRole('row', { name: new RegExp(`^${name} .* 68% .* tokens at the full price`) })
     await row.waitFor()
     await assertAccessibleAtBothWidths(lead, 'usage-by-hour')
     await row.getByRole('link', { name: 'List misses' }).click()
