@@ -55,8 +55,7 @@ export const apologyJourneys = {
     async function tick(label, option) {
       await page.getByRole('combobox', { name: label }).fill(option.slice(0, -1))
       await page.getByRole('option', { name: option, exact: true }).waitFor()
-      // React Aria hides the rest of the page while a list is open, which other rules of axe report.
-      assert.deepEqual((await page.evaluate(() => window.axe.run({ runOnly: ['region'] }))).violations, [])
+      await assertAccessible(page, 'editor-choices', { strict: true })
       await page.keyboard.press('ArrowDown')
       await page.keyboard.press('Enter')
       await page.keyboard.press('Escape')

@@ -1,4 +1,4 @@
-import { useContext, useState, type KeyboardEvent, type ReactNode } from 'react'
+import { useContext, useLayoutEffect, useRef, useState, type KeyboardEvent, type ReactNode } from 'react'
 import { ComboBox, ComboBoxStateContext, Input, Label, ListBox, ListBoxItem, Popover, Text } from 'react-aria-components'
 import { matchChoices, resolveChoice, toChoice, type Choice } from './choices'
 import { Close, Down } from './icons'
@@ -100,6 +100,14 @@ function SearchField({ label, hint, placeholder, optional, allowCustom = false, 
 /** `endSearch` returns whether it has handled a key in the open list: Enter chooses the only match, and Escape discards the typed text. */
 function SearchInput({ placeholder, endSearch }: { placeholder: string; endSearch: (key: string) => boolean }) {
   const state = useContext(ComboBoxStateContext)
+  const field = useRef<HTMLDivElement>(null)
+  const isOpen = state?.isOpen
+  // React Aria would hide the page from screen readers while its controls still take the focus. It spares an element with this mark.
+  useLayoutEffect(() => {
+    const page = isOpen ? field.current?.closest('#root') : undefined
+    page?.setAttribute('data-live-announcer', 'page')
+    return () => page?.removeAttribute('data-live-announcer')
+  }, [isOpen])
   const handleKey = (event: KeyboardEvent) => {
     if (!state?.isOpen || event.nativeEvent.isComposing || !endSearch(event.key)) return
     event.preventDefault()
@@ -107,7 +115,7 @@ function SearchInput({ placeholder, endSearch }: { placeholder: string; endSearc
     state.setOpen(false)
   }
   return (
-    <div className={css.field}>
+    <div ref={field} className={css.field}>
       <Input placeholder={placeholder} onClick={() => state?.open(null, 'manual')} onChange={() => state?.open(null, 'input')} onKeyDownCapture={handleKey} />
       <Down size={16} aria-hidden />
     </div>

@@ -298,7 +298,12 @@ public record ApprovalRoutes(
 
   private static void requireOffered(ApprovalView approval, String folder) {
     var folders = approval.details().path(FolderGrants.FOLDERS_FIELD);
-    List<String> offered = folders.valueStream().map(JsonNode::asText).toList();
+    List<String> offered =
+        folders
+            .valueStream()
+            .filter(_ -> approval.concernsLocalCall())
+            .map(JsonNode::asText)
+            .toList();
     if (!offered.contains(folder)) {
       String remedy =
           offered.isEmpty()
