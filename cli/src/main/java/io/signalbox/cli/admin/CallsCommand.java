@@ -51,11 +51,11 @@ public final class CallsCommand extends PageCommand {
     QueryString query =
         filters
             .toQuery()
+            .with("id", id.filter(it -> !it.equals("last")))
             .with("failed", Optional.of("true").filter(_ -> failed))
             .with("cache", Optional.of("missed").filter(_ -> cacheMissed));
     if (id.isPresent()) {
-      QueryString selection = query.with("id", id.filter(it -> !it.equals("last")));
-      String path = "/v1/model-calls" + selection.with("limit", Optional.of("1")).text();
+      String path = "/v1/model-calls" + query.with("limit", Optional.of("1")).text();
       JsonNode call = client.get(path).path("items").path(0);
       // The word is the verb, unless a run has it as its ID.
       if (!call.isMissingNode() || !id.get().equals("list")) {
