@@ -529,12 +529,26 @@ class NativeModelApisJourney {
   @Test
   void aRouteKeepsTheErrorOfItsProvider() throws Exception {
     client
+        .put("/v1/roles/threads", "{permissions: ['model:*:call', 'provider-tool:thread:use']}")
+        .expect(201);
+    JsonNode key =
+        client.post("/v1/keys", "{principal: 'service:threads', roles: [threads]}").json();
+    Client caller = new Client(client.gateway(), key.path("secret").asText());
+    client
         .put(
             "/v1/model-routes/threaded",
             "{models: [{model: anthropic/claude-x, order: 1}, {model: openai/m, order: 2}]}")
         .expect(201);
+    String first =
+        "{id: m, type: message, role: assistant, content: [{type: text, text: hi}], stop_reason: end_turn, usage: {input_tokens: 9, output_tokens: 1}}";
+    PROVIDERS.on("/anthropic", _ -> RecordingService.Said.json(200, Client.yaml(first).toString()));
+    caller
+        .post(
+            "/v1/messages",
+            "{model: threaded, max_tokens: 9, thread: {type: create}, messages: [{role: user, content: hi}]}")
+        .expect(200);
     String request =
-        "{model: threaded, max_tokens: 9, stream: STREAM, messages: [{role: user, content: hi}]}";
+        "{model: threaded, max_tokens: 9, stream: STREAM, thread: {type: continue, previous_message_id: m}, messages: [{role: user, content: hi}]}";
     for (String details : List.of("{error_code: thread_not_found}", "{other: cause}")) {
       String error =
           "{type: error, error: {type: not_found_error, message: Gone, details: " + details + "}}";
@@ -542,7 +556,7 @@ class NativeModelApisJourney {
           "/anthropic", _ -> RecordingService.Said.json(404, Client.yaml(error).toString()));
       for (boolean stream : List.of(false, true)) {
         assertThat(
-                client
+                caller
                     .post("/v1/messages", request.replace("STREAM", "" + stream))
                     .expect(404)
                     .json()
