@@ -22,7 +22,7 @@ async function assertTidy(page, name) {
 
 export const listJourneys = {
   async 'a list of runs counts and sorts all its pages, and shows errors'({ env, user, open, name }) {
-    await env.workflow(name, ["sumUp: { set: { total: '${ .balance | tonumber }' } }"])
+    await env.workflow(name, ["sumUp: { set: { total: '${ .balance | tonumber? // error(.) }' } }"])
     await env.run(name, { balance: 'forty, budget team:ads' }, { customer: 'First' })
     for (const number of numbers.slice(1))
       await env.run(name, { balance: number % 9 ? '40' : 'none' }, { customer: `Customer ${number}` })

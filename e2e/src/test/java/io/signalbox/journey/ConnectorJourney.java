@@ -168,10 +168,12 @@ class ConnectorJourney {
   @Test
   @Tag("long")
   void aToolRunsInANetworkFromWhichNothingCanBeReachedInbound() throws Exception {
-    Assumptions.assumeTrue(
-        BANK.network().isPresent(),
-        () -> "NOT TESTED: no network namespaces on this machine: " + BANK.obstacle());
-    PrivateNetwork network = BANK.network().get();
+    PrivateNetwork network = BANK.network();
+    try {
+      network.open();
+    } catch (IOException e) {
+      Assumptions.abort("NOT TESTED: no network namespaces on this machine: " + e.getMessage());
+    }
     Path site = Files.createDirectories(BANK.folder().resolve("site"));
     Files.writeString(site.resolve("rates.json"), "{\"eur\": 3}");
     Process server = network.serve(site);

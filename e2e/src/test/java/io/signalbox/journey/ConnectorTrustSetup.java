@@ -25,29 +25,21 @@ record ConnectorTrustSetup(
     RevokingCertificateAuthority.Issued gateway,
     Path revoked,
     int port,
-    Optional<PrivateNetwork> network,
-    String obstacle) {
+    PrivateNetwork network) {
   static ConnectorTrustSetup open() {
-    Optional<PrivateNetwork> network = Optional.empty();
-    String obstacle = "";
-    try {
-      network = Optional.of(PrivateNetwork.open());
-    } catch (IOException e) {
-      obstacle = String.valueOf(e.getMessage());
-    }
+    PrivateNetwork network = new PrivateNetwork();
     try {
       Path folder = TestDataFolders.make("connector");
       RevokingCertificateAuthority authority =
           RevokingCertificateAuthority.in(folder.resolve("bank"));
-      String names = "ip:127.0.0.1" + network.map(it -> ",ip:" + it.outside()).orElse("");
+      String names = "ip:127.0.0.1,ip:" + network.outside();
       return new ConnectorTrustSetup(
           folder,
           authority,
           authority.issue("gateway", names),
           Files.copy(authority.revoked(), folder.resolve("revoked.crl")),
           Ports.free(),
-          network,
-          obstacle);
+          network);
     } catch (Exception e) {
       throw new IllegalStateException(e);
     }
@@ -55,7 +47,7 @@ record ConnectorTrustSetup(
 
   /** Another gateway that trusts the same ones. */
   ConnectorTrustSetup at(int other) {
-    return new ConnectorTrustSetup(folder, authority, gateway, revoked, other, network, obstacle);
+    return new ConnectorTrustSetup(folder, authority, gateway, revoked, other, network);
   }
 
   String url() {
@@ -124,9 +116,7 @@ record ConnectorTrustSetup(
   }
 
   void close() throws Exception {
-    if (network.isPresent()) {
-      network.get().close();
-    }
+    network.close();
     TestDataFolders.delete(folder);
   }
 }

@@ -18,19 +18,21 @@ final class PrivateNetwork implements AutoCloseable {
   private final String edge = "sb-edge-" + number;
   private final String behind = "sb-behind-" + number;
 
-  private PrivateNetwork() {}
+  private boolean isOpen;
 
-  /** Fails with the reason where this machine lets nobody make namespaces. */
-  static PrivateNetwork open() throws IOException {
-    PrivateNetwork it = new PrivateNetwork();
-    ip("netns add " + it.edge);
-    ip("netns add " + it.behind);
-    it.join("sbo" + it.number, "", it.outside(), "sbe" + it.number, it.edge, it.address(2));
-    it.join("sbi" + it.number, it.edge, it.address(5), "sbb" + it.number, it.behind, it.server());
-    ip("-n " + it.edge + " link set lo up");
+  /**
+   * Fails with the reason if this machine allows no namespaces. It adds an address to this machine,
+   * at which Chromium aborts all its requests, so it must not run beside the console's journeys.
+   */
+  void open() throws IOException {
+    ip("netns add " + edge);
+    ip("netns add " + behind);
+    join("sbo" + number, "", outside(), "sbe" + number, edge, address(2));
+    join("sbi" + number, edge, address(5), "sbb" + number, behind, server());
+    ip("-n " + edge + " link set lo up");
     // whoever is outside and knows the way still does not get through
-    ip("route add " + it.address(4) + "/30 via " + it.address(2));
-    return it;
+    ip("route add " + address(4) + "/30 via " + address(2));
+    isOpen = true;
   }
 
   private void join(String one, String in, String at, String two, String other, String there)
@@ -116,8 +118,10 @@ final class PrivateNetwork implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    ip("link del sbo" + number); // with its route
-    ip("netns del " + edge);
-    ip("netns del " + behind);
+    if (isOpen) {
+      ip("link del sbo" + number); // with its route
+      ip("netns del " + edge);
+      ip("netns del " + behind);
+    }
   }
 }
