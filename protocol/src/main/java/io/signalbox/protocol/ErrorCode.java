@@ -455,6 +455,10 @@ public enum ErrorCode {
       Category.CALLS,
       "The node stopped while the call was in flight, so the call may have taken effect.",
       "Check the called service, then resolve the call if its policy asks a person."),
+  RESTORED(
+      Category.CALLS,
+      "The database was restored from a backup, and the call may have been made after that backup.",
+      "Check the called service, then resolve the call if it waits for a person."),
   UNAVAILABLE(
       Category.AVAILABILITY,
       "The gateway cannot process the request at the moment.",

@@ -262,7 +262,8 @@ public record RunStarter(
         Optional.empty(),
         false,
         false,
-        List.of());
+        List.of(),
+        false);
   }
 
   /** Returns the caller that a run records for this request. */

@@ -2,17 +2,28 @@ package io.signalbox.protocol.quota;
 
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.freeze.Freeze;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** A snapshot of a tenant's budgets and freezes. */
-public record TenantLimits(List<Budget> budgets, List<Freeze> freezes) {
+/**
+ * A snapshot of a tenant's budgets and freezes.
+ *
+ * @param restoredAt when the database was found to be a copy; absent once the copy is released
+ */
+public record TenantLimits(
+    List<Budget> budgets, List<Freeze> freezes, Optional<Instant> restoredAt) {
   public static final TenantLimits NONE = new TenantLimits(List.of(), List.of());
 
   public TenantLimits {
     budgets = List.copyOf(budgets);
     freezes = List.copyOf(freezes);
+  }
+
+  /** Creates the limits in a database that is no copy. */
+  public TenantLimits(List<Budget> budgets, List<Freeze> freezes) {
+    this(budgets, freezes, Optional.empty());
   }
 
   /** Returns whether a budget can depend on the field {@code user} of a model request. */

@@ -29,6 +29,7 @@ import java.util.function.Consumer;
  * @param causedBy the people behind the event or the schedule that starts the run
  * @param keepsWrites whether the run takes over the writes of the replaced child's own tasks too
  * @param followsRetry whether an operator has retried the parent's task; release 0.6 ignores it
+ * @param inDoubt whether the original of a restored database may have started this run too
  */
 public record StartRun(
     WorkflowRef workflow,
@@ -45,7 +46,8 @@ public record StartRun(
     Optional<ReplayMode> replay,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean keepsWrites,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean followsRetry,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<CausingPerson> causedBy) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<CausingPerson> causedBy,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean inDoubt) {
   @JsonCreator
   public StartRun {
     labels = Map.copyOf(labels);
@@ -93,6 +95,11 @@ public record StartRun(
     return copy(it -> it.causedBy = people);
   }
 
+  /** Returns a copy that says whether the original of a restored database may have made it too. */
+  public StartRun withDoubt(boolean mayBeRepeat) {
+    return copy(it -> it.inDoubt = mayBeRepeat);
+  }
+
   /** Returns a copy with the given parent span. */
   public StartRun withParentSpan(Optional<SpanId> span) {
     return copy(it -> it.trace = span);
@@ -126,7 +133,8 @@ public record StartRun(
         Optional.empty(),
         false,
         false,
-        List.of());
+        List.of(),
+        false);
   }
 
   /** Creates a run without a parent. */
@@ -158,7 +166,8 @@ public record StartRun(
         it.replay,
         it.keepsWrites,
         it.followsRetry,
-        it.causedBy);
+        it.causedBy,
+        it.inDoubt);
   }
 
   /** The changeable parts of a copy. */
@@ -172,5 +181,6 @@ public record StartRun(
     boolean keepsWrites = keepsWrites();
     boolean followsRetry = followsRetry();
     List<CausingPerson> causedBy = causedBy();
+    boolean inDoubt = inDoubt();
   }
 }

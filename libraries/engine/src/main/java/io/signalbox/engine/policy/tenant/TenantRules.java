@@ -22,6 +22,7 @@ import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,16 +65,30 @@ public record TenantRules(
     return copy(version, tools, other, accessRules, accounts);
   }
 
+  /** Returns when the database was found to be a copy, while that copy is frozen or resumed. */
+  public Optional<Instant> restoredAt() {
+    return limits.restoredAt();
+  }
+
+  /** Returns the rules of a database that was found to be a copy at this time, if there is one. */
+  public TenantRules withRestoredAt(Optional<Instant> foundAt) {
+    return with(new TenantLimits(limits.budgets(), limits.freezes(), foundAt));
+  }
+
   /** Returns the rules that apply once a copy of the database has been released. */
   public TenantRules afterRelease() {
     var freezes = limits.freezes().stream().filter(it -> !it.isOfCopy()).toList();
+    return with(new TenantLimits(limits.budgets(), freezes));
+  }
+
+  private TenantRules with(TenantLimits others) {
     return new TenantRules(
         version,
         tools,
         agents,
         grants,
         taint,
-        new TenantLimits(limits.budgets(), freezes),
+        others,
         accessRules,
         guardrails,
         modelRoutes,
