@@ -36,6 +36,7 @@ public final class EventQueue implements InstantSource {
   private SplittableRandom random;
   private long millis;
   private long scheduled;
+  private int outages;
 
   private record Event(long millis, long order, Runnable action) implements Comparable<Event> {
     @Override
@@ -126,18 +127,32 @@ public final class EventQueue implements InstantSource {
     after(Duration.ofMillis(random.nextInt(maxMillis + 1)), action);
   }
 
+  /** Loses every message that is on its way, as the end of all nodes does. */
+  void dropMessages() {
+    outages++;
+  }
+
+  private Runnable unlessDropped(Runnable delivery) {
+    int before = outages;
+    return () -> {
+      if (outages == before) {
+        delivery.run();
+      }
+    };
+  }
+
   /** Sends a message between entities, which may be lost, delayed or repeated. */
   public void send(Object message, Runnable delivery) {
     sendOnce(message, delivery);
     if (injects(SimulatedFault.MESSAGE_REPEATED, message)) {
-      within(random.nextBoolean() ? 50 : 20_000, delivery);
+      within(random.nextBoolean() ? 50 : 20_000, unlessDropped(delivery));
     }
   }
 
   private void sendOnce(Object message, Runnable delivery) {
     if (!injects(SimulatedFault.MESSAGE_LOST, message)) {
       boolean isDelayed = injects(SimulatedFault.MESSAGE_DELAYED, message);
-      within(!isDelayed ? 5 : random.nextInt(4) > 0 ? 3_000 : 90_000, delivery);
+      within(!isDelayed ? 5 : random.nextInt(4) > 0 ? 3_000 : 90_000, unlessDropped(delivery));
     }
   }
 

@@ -66,6 +66,18 @@ public final class SimulatedActions implements ActionLog {
     this.cluster = cluster;
   }
 
+  /** Returns an action that puts back the rows as they are now. */
+  Runnable backUp() {
+    var storedEntries = new LinkedHashMap<>(entries);
+    var storedQueues = new LinkedHashMap<>(queues);
+    return () -> {
+      entries.clear();
+      entries.putAll(storedEntries);
+      queues.clear();
+      queues.putAll(storedQueues);
+    };
+  }
+
   /** Returns the ledger for a run's next batch, which has all that the batch can ask for. */
   public ActionLedger ledger(RunId run) {
     catchUp();

@@ -43,6 +43,7 @@ import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.connection.CredentialReservation;
 import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.policy.TaintRule;
@@ -62,6 +63,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Stands in for the catalog of one tenant that separates its teams. The real parsers and compilers
@@ -84,6 +86,8 @@ final class SimulatedCatalog {
   private final Map<ConnectionKey, UserConnection> connections = new HashMap<>();
   private final Map<String, CredentialReservation> reservations = new HashMap<>();
   private List<Freeze> freezes = List.of();
+  private List<Freeze> copyFreeze = List.of();
+  private Optional<Instant> restoredAt = Optional.empty();
   private Map<String, StandingGrant> grants = Map.of();
   private Optional<TenantRules> rules = Optional.empty();
   private TaintPolicy taint = TaintPolicy.DEFAULTS;
@@ -227,6 +231,27 @@ final class SimulatedCatalog {
     rules = Optional.empty();
   }
 
+  /** Makes the database a frozen copy. */
+  void freezeCopy(Instant now) {
+    restoredAt = Optional.of(now);
+    copyFreeze =
+        List.of(
+            new Freeze(
+                CopyFreeze.FREEZE_ID,
+                Freeze.EVERYTHING,
+                "",
+                "It is a copy",
+                "system:database",
+                now));
+    rules = Optional.empty();
+  }
+
+  /** Lets the copy replace its original, without releasing its earlier work. */
+  void resumeCopy() {
+    copyFreeze = List.of();
+    rules = Optional.empty();
+  }
+
   /** Connects the principal to every tool that needs an account, or removes the connections. */
   void setConnected(String principal, boolean isConnected, Instant now) {
     for (ToolDefinition tool : tools.values()) {
@@ -278,7 +303,10 @@ final class SimulatedCatalog {
                   plain.agents(),
                   grants,
                   taint,
-                  new TenantLimits(budgets, freezes),
+                  new TenantLimits(
+                      budgets,
+                      Stream.concat(copyFreeze.stream(), freezes.stream()).toList(),
+                      restoredAt),
                   new AccessRules(
                       roles.with(definitionOwners::grantsOf),
                       new PolicySet(List.copyOf(policies.values())),

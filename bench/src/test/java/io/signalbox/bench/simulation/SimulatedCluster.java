@@ -27,7 +27,6 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SharedAgentServices;
-import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Perform;
@@ -52,6 +51,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The nodes of one simulated gateway, with its entities and the services that they share. */
@@ -92,6 +92,7 @@ public final class SimulatedCluster {
   private final Map<String, SimulatedRun> runs = new LinkedHashMap<>();
   private final Map<SessionId, SimulatedSession> sessions = new LinkedHashMap<>();
   private final List<Runnable> pollers = new ArrayList<>();
+  private final SimulatedConversations conversations = new SimulatedConversations(this);
   private final SessionDependencies dependencies;
   private final SimulatedExecutor executor;
   private final int[] kills;
@@ -107,7 +108,6 @@ public final class SimulatedCluster {
     String lead = world.resources().principal(HistorySetup.LEAD);
     catalog.deploy(world.resources().notesWorkflow(), catalog.authenticate(lead, Set.of()));
     var quotas = new QuotaAccounting(new SimulatedQuota(this), QUOTA_TIMEOUTS, queue);
-    ConversationStore conversations = new SimulatedConversations(this);
     var storage = new SimulatedStorage(this);
     var pipeline =
         new ModelPipeline(
@@ -306,6 +306,22 @@ public final class SimulatedCluster {
               it.onNodeKilled();
             });
     queue.within(10_000, this::sweep);
+  }
+
+  /**
+   * Returns an action that kills all nodes and puts back the journals, actions and conversations as
+   * they are now. Budgets, key queues and the events' inbox are not put back.
+   */
+  Runnable backUp() {
+    Map<SimulatedEntity<?, ?>, Runnable> stored = new HashMap<>();
+    entities().forEach(it -> stored.put(it, it.backUp()));
+    List<Runnable> tables = List.of(actions.backUp(), conversations.backUp());
+    return () -> {
+      queue.dropMessages();
+      IntStream.range(0, kills.length).forEach(this::kill);
+      entities().forEach(it -> stored.getOrDefault(it, it::clear).run());
+      tables.forEach(Runnable::run);
+    };
   }
 
   /** Returns an action that does nothing once the node has been killed. */

@@ -181,6 +181,27 @@ public abstract class SimulatedEntity<S, B> {
     incarnation++;
   }
 
+  /** Returns an action that puts back what is stored now. */
+  final Runnable backUp() {
+    return restorer(rows.size(), state, snapshot, snapshotRows, due);
+  }
+
+  /** Forgets the entity, as a backup from before its first row does. */
+  final void clear() {
+    restorer(0, empty, new byte[0], 0, Optional.empty()).run();
+  }
+
+  private Runnable restorer(int size, S then, byte[] stored, int storedRows, Optional<Instant> at) {
+    return () -> {
+      rows.subList(size, rows.size()).clear();
+      state = then;
+      snapshot = stored;
+      snapshotRows = storedRows;
+      due = at;
+      at.ifPresent(it -> scheduleWake(Duration.between(queue.instant(), it), FIRST_WAKE_BACKOFF));
+    };
+  }
+
   private void restart() {
     unload();
     queue.after(RESTART_DELAY, this::load);

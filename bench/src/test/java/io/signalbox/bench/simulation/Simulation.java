@@ -41,7 +41,7 @@ record Simulation(History history, Set<SimulatedFault> faults, boolean hasSafeDe
   private static final int TAINT_ONE_IN = 4;
 
   /** Histories without a theme get as many seeds as this many themes. */
-  private static final int PLAIN_SHARES = 2;
+  private static final int PLAIN_SHARES = 1;
 
   /**
    * What a simulation found.
@@ -157,6 +157,11 @@ record Simulation(History history, Set<SimulatedFault> faults, boolean hasSafeDe
         settle(player, gateway);
       }
       evidence = player.collect();
+      if (history.steps().stream().anyMatch(RestoreTheme.Restore.class::isInstance)) {
+        // The general rules assume that the journal keeps what it has stored.
+        return new Result(
+            Optional.of(evidence), gateway.checkThemes(evidence), queue.counts(), queue.story());
+      }
       cluster.violations.addAll(PromiseChecker.check(evidence));
       cluster.violations.addAll(WriteOrderRule.check(cluster));
       cluster.requests.checkAnnouncements();

@@ -42,7 +42,8 @@ interface Theme {
                   Stream.of(new FactTheme(), new PermissionBoundaryTheme(), new TaskTheme()),
                   Stream.of(new CompensationTheme()),
                   Stream.of(new FactTheme(), new FactTheme(), new CrewTheme()),
-                  Stream.of(new BindingTheme(), new MovedItemTheme(), new QueueTheme())))
+                  Stream.of(new BindingTheme(), new MovedItemTheme(), new QueueTheme()),
+                  Stream.of(new RestoreTheme())))
           .toList();
 
   /** Returns the history to play, which may keep, change or replace the plain one of its seed. */

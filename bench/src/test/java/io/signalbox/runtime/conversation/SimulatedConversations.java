@@ -33,6 +33,22 @@ public final class SimulatedConversations implements ConversationStore {
     this.cluster = cluster;
   }
 
+  /** Returns an action that puts back the conversations as they are now. */
+  public Runnable backUp() {
+    Map<ConversationId, Conversation> stored = new HashMap<>();
+    conversations.forEach(
+        (id, it) -> {
+          var copy = new Conversation(it.share);
+          copy.entries.addAll(it.entries);
+          copy.state = it.state;
+          stored.put(id, copy);
+        });
+    return () -> {
+      conversations.clear();
+      conversations.putAll(stored);
+    };
+  }
+
   private Conversation find(ConversationId id) {
     Conversation known = conversations.get(id);
     if (known != null) {
