@@ -13,6 +13,7 @@ import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.EventBacklog;
 import io.signalbox.protocol.event.EventCommand;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest;
 import io.signalbox.protocol.notify.NotificationSender;
@@ -191,7 +192,8 @@ class TenantFairnessTest {
             DATABASE.database(),
             SettingsBinder.bind(SETTINGS.getConfig("schedules"), ScheduleSettings.class),
             ClusterSharding.get(KIT.system()),
-            RefusalQueue.of(KIT.system()))
+            RefusalQueue.of(KIT.system()),
+            CopyFreeze.of(KIT.system()))
         .start(new BackgroundLoops(KIT.system()));
     assertThat(tenants(STARTED, 5)).contains("many", "few");
   }

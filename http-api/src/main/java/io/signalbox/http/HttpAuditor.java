@@ -93,7 +93,7 @@ final class HttpAuditor {
           "/v1/(agents|budgets|channels|(me/)?grants|guardrails|hooks|model-routes|policies|price-lists"
               + "|providers|reservations|roles|secrets|taint-rules|teams|tools|toolsets|audit/holds)/\\{name}"
               + "|/v1/((me/)?keys|freezes|revocations|workflows|access-settings|knowledge|memory|searches"
-              + "|affected-runs|schedules|owners|me/connections/\\{server}/grants)(/.*)?"
+              + "|affected-runs|database-copy|schedules|owners|me/connections/\\{server}/grants)(/.*)?"
               + "|/v1/(audit/keys|people/\\{id}/adopt|problems/\\{id})|/scim/v2/.*");
 
   /** The most entries that describe one change. */

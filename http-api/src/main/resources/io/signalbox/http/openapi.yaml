@@ -3553,6 +3553,19 @@ paths:
       responses:
         "200": {description: A page of freezes., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Freeze"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/database-copy/resume:
+    post:
+      operationId: resumeCopy
+      summary: Resume a frozen copy of the database
+      description: >-
+        Declares that the copy replaces its original. New work then runs normally, and the writes of earlier runs get unknown
+        outcomes instead of being sent. Only gateway operators can resume, with `admin:freeze:write`, and repeating the request
+        changes nothing. Returns 409 if the database is no copy, or if its upgrade is not finalized.
+      tags: [operations]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      responses:
+        "200": {description: The copy is resumed., content: {application/json: {schema: {type: object, required: [foundAt], properties: {foundAt: {type: string, format: date-time, description: Work from before this time is in doubt.}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/freezes/{id}:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}]
     get:
@@ -5345,6 +5358,7 @@ components:
         memberDefault: {type: boolean, description: "Whether the default role `member` applies, which allows everything except administration."}
         notice: {type: string, description: "Explains the default role, undefined roles or the absence of any permission."}
         frozenCopy: {type: boolean, description: Present while the gateway is frozen because its database is a copy.}
+        restoredWrites: {type: integer, description: "For an administrator, the number of the tenant's writes that wait for a person since a restore. It is absent if there are none."}
         groupsNotice: {type: string, description: "Explains that the identity provider left the caller's groups out of the token."}
     WaysToSignIn:
       type: object

@@ -351,11 +351,18 @@ public final class RuntimeModule {
             it -> trail.record(tamperingNote(it)))
         .start(loops);
     RetentionService.start(system, database, settings.retention(), settings.blobs(), ledger);
-    WakeService.start(system, database, settings.views(), settings.runs().lookAgain());
+    var waker = WakeService.start(system, database, settings.views(), settings.runs().lookAgain());
+    CopyFreeze copy = CopyFreeze.of(system);
+    if (copy.isFrozen()) {
+      copy.whenLifted(() -> waker.tell(new WakeService.SweepAll()));
+    }
     var scheduler =
         new WorkflowScheduler(
-            database, settings.schedules(), ClusterSharding.get(system), RefusalQueue.of(system));
-    CopyFreeze copy = CopyFreeze.of(system);
+            database,
+            settings.schedules(),
+            ClusterSharding.get(system),
+            RefusalQueue.of(system),
+            copy);
     copy.whenLifted(() -> scheduler.start(loops));
     copy.whenLifted(() -> LifecyclePublisher.start(system, database, settings.lifecycle()));
   }

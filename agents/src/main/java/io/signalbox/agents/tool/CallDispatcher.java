@@ -109,7 +109,7 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
   }
 
   private Behavior<Perform> dispatch(Perform call) {
-    if (copyFreeze.copy().isPresent()) {
+    if (copyFreeze.isFrozen()) {
       // An ordinary freeze lets begun work finish, but on a copy that work is the original's.
       var self = getContext().getSelf();
       copyFreeze.whenLifted(() -> self.tell(call));

@@ -1,26 +1,58 @@
 package io.signalbox.boot.cluster;
 
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.freeze.CopyFreeze.PendingWork;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops;
+import io.signalbox.runtime.storage.AuditOutbox;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import kamon.Kamon;
+import kamon.metric.Gauge;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's {@link CopyFreeze} in place for as long as the database is marked as a copy.
+ * Keeps this node's {@link CopyFreeze} and its metrics equal to the stored state, for as long as
+ * the database is marked as a copy.
  */
-public record CopyStore(Database database, CopyFreeze freeze) implements CopyFreeze.Store {
+public record CopyStore(Database database, CopyFreeze freeze, FormatLevel level)
+    implements CopyFreeze.Store {
   private static final Logger log = LoggerFactory.getLogger(CopyStore.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
+  private static final Gauge FROZEN =
+      Kamon.gauge("signalbox.copy.frozen", "1 while the database is a frozen copy, otherwise 0")
+          .withoutTags();
+  private static final Gauge WAITING =
+      Kamon.gauge("signalbox.restored.writes", "The restored writes that wait for a person")
+          .withoutTags();
+
+  // The first condition selects the index of the runs that wait for an outcome.
+  private static final String WAITING_WRITES =
+      """
+      select tenant, count(*) as total from run_view, jsonb_path_query(open, '$.*.hold ? (@.kind == "outcome")') hold
+      where jsonb_path_exists(waiting_for, '$[*] ? (@ starts with "outcome ")')
+        and (hold ->> 'restored' = 'true' or started_at < (select found_at from database_copy))
+      group by tenant
+      """;
+  private static final String EARLIER_RUNS =
+      """
+      select tenant, count(*) as total from run_view
+      where tenant = any (array(select tenant from catalog_version))
+        and status in ('pending', 'running', 'waiting', 'suspended') and ended_at is null
+        and started_at < (select found_at from database_copy)
+      group by tenant
+      """;
   private static final String PENDING =
       """
       select *, count(*) over () as total from (
@@ -47,18 +79,21 @@ public record CopyStore(Database database, CopyFreeze freeze) implements CopyFre
 
   /** Freezes this node if its database is a copy. The node must have found its cluster. */
   public static void follow(ActorSystem<?> system, Database database) throws SQLException {
-    CopyStore store = new CopyStore(database, CopyFreeze.of(system));
-    Optional<CopyFreeze.Copy> copy = store.findCopy();
+    CopyStore store = new CopyStore(database, CopyFreeze.of(system), FormatLevel.of(system));
+    Optional<CopyFreeze.Copy> copy = database.callBlocking(store::findCopy);
+    if (copy.filter(it -> !it.isResumed()).isPresent()) {
+      store.freeze.impose(system, copy.get());
+      log.warn(
+          "{} `signalbox server status` lists its work. {}",
+          copy.get().describe(),
+          CopyFreeze.REMEDY);
+    }
+    var _ = store.refresh();
     if (copy.isEmpty()) {
       return;
     }
-    store.freeze.impose(system, copy.get());
-    log.warn(
-        "{} `signalbox server status` lists its work. {}",
-        copy.get().describe(),
-        CopyFreeze.REMEDY);
     new BackgroundLoops(system)
-        .repeat(INTERVAL, INTERVAL, "Could not read whether the copy is released", store::poll);
+        .repeat(INTERVAL, INTERVAL, "Could not read the state of the copy", store::refresh);
   }
 
   @Override
@@ -92,28 +127,57 @@ public record CopyStore(Database database, CopyFreeze freeze) implements CopyFre
   }
 
   @Override
+  public Map<String, Integer> countEarlierRuns() {
+    return database.callOrRefuse(it -> count(it, EARLIER_RUNS));
+  }
+
+  @Override
+  public void resume() {
+    // A node of the last release would send the writes of a run whose start is in doubt.
+    level.require(13, "Resuming a copy");
+    change("update database_copy set resumed_at = coalesce(resumed_at, now())");
+  }
+
+  @Override
   public void release() {
-    var _ = database.callOrRefuse(it -> Sql.update(it, "delete from database_copy"));
-    freeze.lift();
+    change("delete from database_copy");
   }
 
-  private Duration poll() throws SQLException {
-    if (findCopy().isPresent()) {
-      return INTERVAL;
+  private void change(String sql) {
+    var _ = database.callOrRefuse(AuditOutbox.withEntry(it -> Sql.update(it, sql)));
+    var _ = refresh();
+  }
+
+  /** Returns the pause before the next refresh. The lock keeps an older reading from winning. */
+  private synchronized Duration refresh() {
+    boolean wasFrozen = freeze.isFrozen();
+    Optional<CopyFreeze.Copy> copy = database.callOrRefuse(this::findCopy);
+    freeze.update(copy);
+    if (wasFrozen && !freeze.isFrozen()) {
+      log.info("The copy of the database has been {}.", copy.isEmpty() ? "released" : "resumed");
     }
-    freeze.lift();
-    log.info("The copy of the database has been released, so this node sends its work.");
-    return BackgroundLoops.NEVER;
+    var waiting = copy.stream().flatMap(it -> it.waitingWrites().values().stream());
+    var _ = WAITING.update(waiting.mapToInt(it -> it).sum());
+    var _ = FROZEN.update(freeze.isFrozen() ? 1 : 0);
+    return copy.isPresent() ? INTERVAL : BackgroundLoops.NEVER;
   }
 
-  private Optional<CopyFreeze.Copy> findCopy() throws SQLException {
-    return database.callBlocking(
-        it ->
-            Sql.first(
-                it,
-                "select reason, found_at from database_copy",
-                row ->
-                    new CopyFreeze.Copy(
-                        row.getString("reason"), Sql.instant(row, "found_at"), this)));
+  private Optional<CopyFreeze.Copy> findCopy(Connection connection) throws SQLException {
+    return Sql.first(
+        connection,
+        "select reason, found_at, resumed_at is not null as is_resumed from database_copy",
+        row ->
+            new CopyFreeze.Copy(
+                row.getString("reason"),
+                Sql.instant(row, "found_at"),
+                row.getBoolean("is_resumed"),
+                count(connection, WAITING_WRITES),
+                this));
+  }
+
+  private static Map<String, Integer> count(Connection connection, String sql) throws SQLException {
+    Map<String, Integer> byTenant = new HashMap<>();
+    Sql.forEach(connection, sql, row -> byTenant.put(row.getString("tenant"), row.getInt("total")));
+    return byTenant;
   }
 }

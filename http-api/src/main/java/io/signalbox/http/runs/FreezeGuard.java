@@ -29,8 +29,12 @@ public final class FreezeGuard {
     refuse(limits.findFreeze(Freeze.NAMESPACE, request.namespace()));
   }
 
-  /** Fails with 503 if the caller or the team that pays for its request is frozen. */
+  /**
+   * Fails with 503 if the caller or the team that pays for its request is frozen, or the whole
+   * copy.
+   */
   public static void requireUnfrozen(TenantLimits limits, Principal caller) {
+    refuse(limits.findCopyFreeze());
     refuse(limits.findFreeze(caller.caller()));
   }
 

@@ -6,6 +6,7 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.support.net.OutboundLock;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -14,16 +15,17 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
- * Holds back a node whose database is a copy, until an operator releases that copy. Every tenant
- * has a freeze of everything, background work that sends does not start, and the {@link
- * OutboundLock} refuses what remains. It is set before the node's modules start. Thread-safe.
+ * Holds back a node whose database is a copy, until an operator resumes or releases that copy.
+ * Every tenant has a freeze of everything, background work that sends does not start, and the
+ * {@link OutboundLock} refuses what remains. A resumed copy works normally, but the writes of its
+ * earlier runs have unknown outcomes. It is set before the node's modules start. Thread-safe.
  */
 public final class CopyFreeze implements Extension {
   /** The id of the freeze that every tenant has. */
   public static final String FREEZE_ID = "database-copy";
 
   public static final String REMEDY =
-      "Leave it frozen while the original is in use. If it replaces the original, cancel the runs that must not repeat their calls, and run `signalbox resources delete freeze database-copy`.";
+      "Leave it frozen while the original is in use. If it replaces the original, run `signalbox server resume`, which starts new work and repeats no write of an earlier run. Only if no data was lost, as after a synchronous failover, send everything with `signalbox resources delete freeze database-copy`.";
 
   private static final ExtensionId<CopyFreeze> ID =
       new ExtensionId<>() {
@@ -42,6 +44,12 @@ public final class CopyFreeze implements Extension {
   /** The stored side of a copy. Methods block. */
   public interface Store {
     PendingWork findPendingWork();
+
+    /** Returns the tenants that have unfinished runs from before the copy, with their number. */
+    Map<String, Integer> countEarlierRuns();
+
+    /** Resumes the copy on all nodes, unless it is resumed or released already. */
+    void resume();
 
     /** Releases the copy on all nodes. */
     void release();
@@ -78,8 +86,18 @@ public final class CopyFreeze implements Extension {
    * A copy that has not been released.
    *
    * @param reason a sentence that says how it was recognized
+   * @param waitingWrites by tenant, the number of restored writes that wait for a person
    */
-  public record Copy(String reason, Instant foundAt, Store store) {
+  public record Copy(
+      String reason,
+      Instant foundAt,
+      boolean isResumed,
+      Map<String, Integer> waitingWrites,
+      Store store) {
+    public Copy {
+      waitingWrites = Map.copyOf(waitingWrites);
+    }
+
     public String describe() {
       return "This database is a copy, so the gateway is frozen and sends nothing. " + reason;
     }
@@ -91,7 +109,7 @@ public final class CopyFreeze implements Extension {
     return ID.apply(system);
   }
 
-  /** Freezes this node until it is {@linkplain #lift lifted}. */
+  /** Freezes this node until its copy is {@linkplain #update resumed or released}. */
   public void impose(ActorSystem<?> system, Copy found) {
     OutboundLock lock =
         OutboundLock.acquire(
@@ -101,24 +119,39 @@ public final class CopyFreeze implements Extension {
     copy = Optional.of(found);
   }
 
-  /** Ends the freeze on this node, and starts the work that has waited for that. */
-  public void lift() {
+  /** Adopts the stored state. At the end of the freeze, it starts the work that has waited. */
+  public void update(Optional<Copy> stored) {
+    if (stored.filter(it -> !it.isResumed()).isPresent()) {
+      return; // Only a node that starts can be frozen.
+    }
     unlock.run();
-    copy = Optional.empty();
+    copy = stored;
     lifted.complete(true);
   }
 
+  /** Returns the copy while it is frozen or resumed. */
   public Optional<Copy> copy() {
     return copy;
+  }
+
+  public boolean isFrozen() {
+    return copy.filter(it -> !it.isResumed()).isPresent();
+  }
+
+  /** Returns when the copy was found, while it is frozen or resumed. */
+  public Optional<Instant> restoredAt() {
+    return copy.map(Copy::foundAt);
   }
 
   /** Returns the freeze that every tenant has. It names no address, because members can read it. */
   public Optional<Freeze> freeze() {
     String reason =
-        "The database is a copy. An operator lifts this freeze only if the copy replaces its original";
-    return copy.map(
-        it ->
-            new Freeze(FREEZE_ID, Freeze.EVERYTHING, "", reason, "system:database", it.foundAt()));
+        "The database is a copy. If it replaces its original, an operator runs `signalbox server resume`";
+    return copy.filter(it -> !it.isResumed())
+        .map(
+            it ->
+                new Freeze(
+                    FREEZE_ID, Freeze.EVERYTHING, "", reason, "system:database", it.foundAt()));
   }
 
   /** Sets the function behind {@link #findNextSteps}. */
@@ -131,9 +164,9 @@ public final class CopyFreeze implements Extension {
     return preview.resultNow().apply(run);
   }
 
-  /** Starts the work now, or when the copy is released. */
+  /** Starts the work now, or when the copy is resumed or released. */
   public void whenLifted(Runnable start) {
-    if (copy.isEmpty()) {
+    if (!isFrozen()) {
       start.run();
     } else {
       var _ = lifted.thenRun(start);

@@ -61,6 +61,11 @@ public record TenantLimits(
     return freezes.stream().filter(it -> it.covers(kind, name)).findFirst();
   }
 
+  /** Returns the freeze that every tenant has while the database is a frozen copy. */
+  public Optional<Freeze> findCopyFreeze() {
+    return restoredAt.flatMap(_ -> freezes.stream().filter(Freeze::isOfCopy).findFirst());
+  }
+
   /** Returns a freeze of the caller's team or person. */
   public Optional<Freeze> findFreeze(Caller caller) {
     return freezes.stream().filter(it -> it.names(caller)).findFirst();

@@ -158,7 +158,7 @@ public final class NodeCatalog {
 
   /** Keeps the caches up to date until the system stops. */
   public void startRefreshing(ActorSystem<?> system) {
-    catalogs.copyFreeze = CopyFreeze.of(system)::freeze;
+    catalogs.copy = Optional.of(CopyFreeze.of(system));
     formatLevel = Optional.of(FormatLevel.of(system));
     BackgroundLoops loops = new BackgroundLoops(system);
     // The schema is loaded shortly after startup, so that the first deployment does not wait for

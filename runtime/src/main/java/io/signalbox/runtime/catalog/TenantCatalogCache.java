@@ -20,6 +20,7 @@ import io.signalbox.protocol.connection.ProviderDefinition;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.journal.UnreadableRows;
@@ -52,7 +53,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,8 +69,8 @@ final class TenantCatalogCache {
   /** Empty for a catalog that is not part of a cluster. */
   volatile Optional<CatalogChangeAnnouncer> announcer = Optional.empty();
 
-  /** The freeze that every tenant has while the database is a copy. */
-  volatile Supplier<Optional<Freeze>> copyFreeze = Optional::empty;
+  /** Says whether the database is a copy. It is empty until the catalog belongs to a node. */
+  volatile Optional<CopyFreeze> copy = Optional.empty();
 
   private final Database database;
   private final DefinitionReader reader;
@@ -137,7 +137,7 @@ final class TenantCatalogCache {
   CompletionStage<Snapshot> load(String tenant, long minRevision) {
     Snapshot current = current(tenant);
     if (current.version() >= Math.max(0, minRevision)) {
-      return isOfThisServer(current)
+      return isOfThisServer(current) && knowsCopy(current)
           ? CompletableFuture.completedStage(current)
           : readFromNewServer(tenant, READS_OF_NEW_SERVER);
     }
@@ -227,10 +227,7 @@ final class TenantCatalogCache {
 
   private CompletableFuture<Snapshot> refresh(String tenant, long revision, long beganAt) {
     Snapshot cached = current(tenant);
-    boolean isReleased =
-        copyFreeze.get().isEmpty()
-            && cached.rules().limits().freezes().stream().anyMatch(Freeze::isOfCopy);
-    if (!isOfThisServer(cached) || cached.version() < revision || isReleased) {
+    if (!isOfThisServer(cached) || cached.version() < revision || !knowsCopy(cached)) {
       return read(tenant).toCompletableFuture();
     }
     freshness.confirm(tenant, beganAt);
@@ -243,6 +240,13 @@ final class TenantCatalogCache {
 
   private boolean isOfThisServer(Snapshot snapshot) {
     return snapshot.server() == database.serverChanges().count();
+  }
+
+  /** Resuming or releasing a copy changes the rules of every tenant, but not their revisions. */
+  private boolean knowsCopy(Snapshot snapshot) {
+    TenantLimits limits = snapshot.rules().limits();
+    return limits.restoredAt().equals(copy.flatMap(CopyFreeze::restoredAt))
+        && limits.findCopyFreeze().isPresent() == copy.filter(CopyFreeze::isFrozen).isPresent();
   }
 
   ContentKeyStore keys() {
@@ -280,7 +284,8 @@ final class TenantCatalogCache {
     }
     if (last.server() != server
         || last.definitions() != revision.definitions()
-        || last.version() == revision.all()) {
+        || last.version() == revision.all()
+        || !knowsCopy(last)) {
       return readAll(connection, tenant, revision.all(), server, revision.definitions());
     }
     var accounts = Optional.of(JdbcConnectionLoanStore.readAccounts(connection, tenant));
@@ -294,7 +299,7 @@ final class TenantCatalogCache {
     Map<String, ToolDefinition> tools = new HashMap<>();
     Map<String, AgentDefinition> agents = new HashMap<>();
     List<Budget> budgets = new ArrayList<>();
-    List<Freeze> freezes = new ArrayList<>(copyFreeze.get().stream().toList());
+    List<Freeze> freezes = new ArrayList<>(copy.flatMap(CopyFreeze::freeze).stream().toList());
     Map<String, Guardrail> guardrails = new HashMap<>();
     Map<String, StandingGrant> grants = new HashMap<>();
     List<WorkflowDefinition> scheduled = new ArrayList<>();
@@ -376,7 +381,7 @@ final class TenantCatalogCache {
             agents,
             grants,
             new TaintPolicy(taint),
-            new TenantLimits(budgets, freezes),
+            new TenantLimits(budgets, freezes, copy.flatMap(CopyFreeze::restoredAt)),
             accessRules,
             guardrails,
             routes,

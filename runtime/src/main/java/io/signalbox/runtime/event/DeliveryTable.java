@@ -12,6 +12,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -229,6 +230,33 @@ final class DeliveryTable {
         statement + OF_RUNS.replace("%s", condition),
         row -> new RunId(row.getString("tenant"), row.getString("run")),
         Stream.concat(keys, Stream.of(values)).toArray());
+  }
+
+  /**
+   * Returns whether one of the events that start a run was published before this time, or by a run
+   * that began before it. An event that has left the inbox is dated by its own attribute.
+   */
+  static boolean hasEventBefore(Connection connection, EventDelivery start, Instant time)
+      throws SQLException {
+    String sql =
+        """
+        select from unnest(?, ?, ?) as e (source, id, time)
+          left join inbox i on (i.tenant, i.source, i.id) = (?, e.source, e.id)
+          left join run_view r on (r.tenant, r.id) = (i.tenant, i.emitted_by)
+          left join delivery d on (d.tenant, d.run, d.target, d.source, d.event_id) = (i.tenant, ?, ?, i.source, i.id)
+        where least(coalesce(i.received_at, cast(e.time as timestamptz)), r.started_at, d.published_at) < ?
+        """;
+    List<JsonNode> events = start.input().orElseThrow().valueStream().toList();
+    return Sql.exists(
+        connection,
+        sql,
+        Sql.column(events, it -> it.path("source").asText()),
+        Sql.column(events, it -> it.path("id").asText()),
+        Sql.column(events, it -> it.path("time").asText()),
+        start.run().tenant(),
+        start.run().id(),
+        start.target(),
+        time);
   }
 
   /** Forgets the triggers of runs whose first events have all expired. */

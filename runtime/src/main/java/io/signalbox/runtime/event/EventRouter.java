@@ -9,6 +9,7 @@ import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.event.EventBacklog;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.event.EventCommand.Reply;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.StartRun;
@@ -105,7 +106,7 @@ public final class EventRouter {
     this.timers = timers;
     this.settings = settings;
     this.tables = new EventStore(database, definitions, settings);
-    this.dispatcher = new EventDispatcher(context, definitions, blobs, settings);
+    this.dispatcher = new EventDispatcher(context, tables, definitions, blobs, settings);
     // A result may be a second old when the timer fires, so the queries look that far ahead.
     String deliveries =
         "select min(tenant) from delivery where taken_at is null and next_try <= now() + interval '1 s'";
@@ -456,6 +457,8 @@ public final class EventRouter {
    */
   private static final class EventDispatcher {
     private final ActorContext<Object> context;
+    private final EventStore tables;
+    private final CopyFreeze copy;
     private final DefinitionCache definitions;
     private final BlobStore blobs;
     private final EventSettings settings;
@@ -466,10 +469,13 @@ public final class EventRouter {
 
     EventDispatcher(
         ActorContext<Object> context,
+        EventStore tables,
         DefinitionCache definitions,
         BlobStore blobs,
         EventSettings settings) {
       this.context = context;
+      this.tables = tables;
+      this.copy = CopyFreeze.of(context.getSystem());
       this.definitions = definitions;
       this.blobs = blobs;
       this.settings = settings;
@@ -546,6 +552,7 @@ public final class EventRouter {
               it ->
                   new StartRun(definition.ref(), definition.digest(), it, labels, by, false)
                       .withCausedBy(delivery.causedBy()))
+          .thenCombine(tables.mayHaveStarted(delivery, copy.restoredAt()), StartRun::withDoubt)
           .thenCompose(start -> ask(delivery, to -> new RunCommand.Start(start, to)));
     }
 

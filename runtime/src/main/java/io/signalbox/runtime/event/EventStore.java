@@ -27,6 +27,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -94,6 +95,13 @@ final class EventStore {
   static String reason(Throwable failure) {
     var lines = String.valueOf(StageFailures.unwrap(failure).getMessage()).lines();
     return lines.findFirst().orElse("");
+  }
+
+  /** Returns whether the original of a restored database may have started the delivery's run. */
+  CompletionStage<Boolean> mayHaveStarted(EventDelivery start, Optional<Instant> restoredAt) {
+    return restoredAt
+        .map(at -> database.call(it -> DeliveryTable.hasEventBefore(it, start, at)))
+        .orElseGet(() -> CompletableFuture.completedFuture(false));
   }
 
   CompletionStage<List<Outcome<Published>>> publish(List<EventCommand.Publish> batch) {

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.view;
 
 import io.signalbox.engine.run.state.ApprovalEventApplier;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.account.ConsentWait;
@@ -168,7 +169,7 @@ public record RunProjection(
           var rule = Optional.of(it.rule());
           hold(
               it.id(),
-              new Hold(ConsentWait.KIND, it.task(), rule, Optional.of(it.target()), agent));
+              new Hold(ConsentWait.KIND, it.task(), rule, Optional.of(it.target()), agent, false));
         }
         case RunEvent.CallHeld it -> {
           String kind = RunEvent.CallHeld.kind(it.rule(), it.until());
@@ -258,7 +259,11 @@ public record RunProjection(
       switch (it.policy()) {
         case ASK -> {
           var abandoned = Optional.of(ABANDONED + it.key()).filter(_ -> !open.containsKey(it.id()));
-          hold(it.id(), "outcome", it.task(), abandoned);
+          boolean restored = it.errorCode() == ErrorCode.RESTORED;
+          hold(
+              it.id(),
+              new Hold(
+                  "outcome", it.task(), abandoned, Optional.empty(), Optional.empty(), restored));
         }
         case IDEMPOTENT, PROBE, FAIL -> release(it.id());
       }
@@ -276,7 +281,7 @@ public record RunProjection(
     }
 
     private void hold(long id, String kind, String task, Optional<String> approval) {
-      hold(id, new Hold(kind, task, approval, Optional.empty(), Optional.empty()));
+      hold(id, new Hold(kind, task, approval, Optional.empty(), Optional.empty(), false));
     }
 
     private void hold(long id, Hold hold) {

@@ -67,13 +67,15 @@ public record RunViewRow(
    * @param approval the approval's id, for approvals
    * @param tool the tool of a call that waits for consent
    * @param agent the hosted agent that requested that call
+   * @param restored whether the outcome is unknown because the database was restored
    */
   public record Hold(
       String kind,
       String task,
       Optional<String> approval,
       Optional<String> tool,
-      Optional<String> agent) {}
+      Optional<String> agent,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restored) {}
 
   /** Applies an event's changes to the run's workflow or labels. */
   RunViewRow apply(RunEvent event) {

@@ -132,7 +132,7 @@ public final class McpServerMonitor {
   }
 
   private Behavior<Message> tick() {
-    if (CopyFreeze.of(context.getSystem()).copy().isPresent()) {
+    if (CopyFreeze.of(context.getSystem()).isFrozen()) {
       return Behaviors.same();
     }
     context.pipeToSelf(

@@ -57,7 +57,14 @@ public record CurrentCallerRoutes(
         .forEach(it -> permissions.add(PermissionParser.toJson(it)));
     body.put("localAdmin", principal.localAdmin()).put("operator", principal.operator());
     body.put("administrator", principal.administers()).put("auditor", principal.audits());
-    copyFreeze.copy().ifPresent(_ -> body.put("frozenCopy", true));
+    if (copyFreeze.isFrozen()) {
+      body.put("frozenCopy", true);
+    }
+    copyFreeze
+        .copy()
+        .filter(_ -> principal.administers())
+        .map(it -> it.waitingWrites().get(principal.tenant()))
+        .ifPresent(it -> body.put("restoredWrites", it));
     Membership membership = principal.membership();
     body.put("separation", AccessSettingsRoutes.separationName(membership.separated()));
     principal.owner().team().ifPresent(it -> body.put("team", it));

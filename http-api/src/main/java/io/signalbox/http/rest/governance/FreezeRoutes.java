@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 /**
  * The routes of the kill switch, which create, list and lift freezes. A lead can freeze its teams,
  * sees their freezes, and lifts only those that a lead made. All tenants share the freeze of a
- * copied database, so only an operator lifts it.
+ * copied database, so only an operator resumes or releases the copy.
  */
 public record FreezeRoutes(ModuleClients modules, CopyFreeze copyFreeze, InstantSource clock) {
   private static final String KIND = "freeze";
@@ -56,7 +56,22 @@ public record FreezeRoutes(ModuleClients modules, CopyFreeze copyFreeze, Instant
         HttpEndpoint.get("/v1/freezes/{id}", this::get)
             .ownOr("admin:freeze:read", OwnerRule.HANDLER),
         HttpEndpoint.delete("/v1/freezes/{id}", Urgency.ORDINARY, this::unfreeze)
-            .ownOr("admin:freeze:write", OwnerRule.HANDLER));
+            .ownOr("admin:freeze:write", OwnerRule.HANDLER),
+        HttpEndpoint.post("/v1/database-copy/resume", Urgency.ORDINARY, this::resumeCopy)
+            .requires("admin:freeze:write", OwnerRule.NONE));
+  }
+
+  private ApiResponse resumeCopy(ApiCall call) {
+    call.requireOperator();
+    CopyFreeze.Copy copy =
+        copyFreeze
+            .copy()
+            .orElseThrow(
+                () ->
+                    ProblemException.conflict(
+                        "The database is no copy, or has been released, so there is nothing to resume."));
+    copy.store().resume();
+    return ApiResponse.ok(Json.object().put("foundAt", copy.foundAt().toString()));
   }
 
   private ApiResponse freeze(ApiCall call) {

@@ -3,8 +3,10 @@ package io.signalbox.runtime.event.schedule;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.audit.RefusalQueue;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.storage.Database;
@@ -21,7 +23,11 @@ import org.slf4j.LoggerFactory;
  * missed while no node was running are collapsed into one.
  */
 public record WorkflowScheduler(
-    Database database, ScheduleSettings settings, ClusterSharding sharding, RefusalQueue refusals) {
+    Database database,
+    ScheduleSettings settings,
+    ClusterSharding sharding,
+    RefusalQueue refusals,
+    CopyFreeze copy) {
   private static final Logger LOG = LoggerFactory.getLogger(WorkflowScheduler.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -44,10 +50,14 @@ public record WorkflowScheduler(
         "%s/%s due at %s"
             .formatted(firing.workflow().namespace(), firing.workflow().name(), firing.due());
     EntityRef<RunCommand> run = sharding.entityRefFor(RunCommand.KEY, firing.run().text());
+    // The original of a copy may have fired whatever was due before the copy was found.
+    StartRun start =
+        firing
+            .startCommand()
+            .withDoubt(copy.restoredAt().filter(firing.due()::isBefore).isPresent());
     try {
       RunReply reply =
-          Blocking.join(
-              run.<RunReply>ask(to -> new RunCommand.Start(firing.startCommand(), to), TIMEOUT));
+          Blocking.join(run.<RunReply>ask(to -> new RunCommand.Start(start, to), TIMEOUT));
       if (reply instanceof RunReply.Refused(Refusal.TooBusy reason)) {
         LOG.warn("{}: {}", name, reason);
         if (firing.isRepeated()) {

@@ -63,8 +63,12 @@ final class RunResponder {
     if (state.begun().isEmpty()) {
       return new RunReply.Refused(notFound(run.id()));
     }
-    RunState shown = copyFreeze.freeze().map(state::pausedBy).orElse(state);
-    return new RunReply.Is(dispatcher.visibleView(RunViews.view(run, shown, listed)));
+    return new RunReply.Is(dispatcher.visibleView(RunViews.view(run, shown(state), listed)));
+  }
+
+  /** No event records the freeze of a copy, but callers learn of it as of any other freeze. */
+  private RunState shown(RunState state) {
+    return copyFreeze.freeze().map(state::pausedBy).orElse(state);
   }
 
   static Refusal notFound(String run) {
@@ -238,7 +242,7 @@ final class RunResponder {
    * child run.
    */
   boolean isSettled(RunState state) {
-    RunStatus status = RunViews.status(state);
+    RunStatus status = RunViews.status(shown(state));
     if (status.ended() || status == RunStatus.SUSPENDED) {
       return true;
     }
@@ -266,7 +270,7 @@ final class RunResponder {
       return true;
     }
 
-    RunReply.IsCall call = JobEventApplier.callStatus(run, state, it.call(), false);
+    RunReply.IsCall call = JobEventApplier.callStatus(run, shown(state), it.call(), false);
     boolean hasUpdate =
         it.atOnce()
             || call.outcome().isPresent()

@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
  * The single mechanism for timers, crash recovery and lost messages. It pings entities that are
  * due, and pings all active entities when it starts and when a node is lost. If more are due than
  * fit in a batch, tenants are served round-robin. After a change of the rules, it also pings the
- * runs that have open approvals, and after a freeze those that wait for an agent or a child run.
+ * runs that have open approvals, and after a freeze or the end of a copy those that wait for an
+ * agent, a child run or an outcome.
  */
 public final class WakeService {
   /** The commands of the wake-up service. */
@@ -281,9 +282,12 @@ public final class WakeService {
             + nextPage(
                 "freeze_sweep",
                 """
-                select entity_id as run, entity_id from wake
-                where kind = 'run' and split_part(entity_id, '|', 1) = s.tenant and entity_id > s.after_run
-                  and due <= now() + make_interval(secs => ?) order by entity_id limit ?
+                select entity_id as run, entity_id from (
+                  select entity_id from wake
+                  where kind = 'run' and split_part(entity_id, '|', 1) = s.tenant and due <= now() + make_interval(secs => ?)
+                  union select tenant || '|' || id from run_view
+                  where tenant = s.tenant and jsonb_path_exists(waiting_for, '$[*] ? (@ starts with "outcome ")')) runs
+                where entity_id > s.after_run order by entity_id limit ?
                 """);
 
     private static final String ACTIVE =
