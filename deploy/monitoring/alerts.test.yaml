@@ -95,3 +95,20 @@ tests:
       - { series: 'signalbox_upgrade_pending{job="finalized",instance="a"}', values: '1 0x19' }
     promql_expr_test:
       - { expr: 'count by (job, alertstate) (ALERTS{alertname="SignalboxUpgradeNotFinalized"})', eval_time: 20m, exp_samples: [{ labels: '{job="signalbox",alertstate="pending"}', value: 1 }] }
+  - interval: 1m
+    input_series:
+      - { series: 'signalbox_copy_frozen{job="signalbox",instance="a"}', values: '1x2 0x20' }
+      - { series: 'signalbox_restored_writes{job="signalbox",instance="a"}', values: '0x2 3x20' }
+    alert_rule_test:
+      - alertname: SignalboxCopyFrozen
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { job: signalbox, severity: critical }
+            exp_annotations: { summary: "signalbox takes its database for a copy, so it refuses new calls and sends nothing." }
+      - { alertname: SignalboxCopyFrozen, eval_time: 5m, exp_alerts: [] }
+      - { alertname: SignalboxRestoredWritesWait, eval_time: 5m, exp_alerts: [] }
+      - alertname: SignalboxRestoredWritesWait
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: signalbox, severity: warning }
+            exp_annotations: { summary: "3 write(s) from before a restore wait for a person in signalbox." }

@@ -111,6 +111,17 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "A database failover lost journal rows of {{ $value }} run(s) in {{ $labels.job }}. Their calls may be repeated."
+      - alert: SignalboxCopyFrozen
+        expr: max by (job) (signalbox_copy_frozen) == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} takes its database for a copy, so it refuses new calls and sends nothing."
+      - alert: SignalboxRestoredWritesWait
+        expr: max by (job) (signalbox_restored_writes) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} write(s) from before a restore wait for a person in {{ $labels.job }}."
       - alert: SignalboxRunsFail
         expr: sum by (job) (rate(signalbox_runs_ended_total{status="faulted"}[10m])) > 0.1 * sum by (job) (rate(signalbox_runs_ended_total[10m]))
         for: 10m

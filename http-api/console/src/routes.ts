@@ -58,6 +58,7 @@ export const PAGES: Record<string, () => Promise<{ default: () => ReactNode }>> 
   '/secrets': () => import('./models/SecretsPage'),
   '/limits': () => import('./operate/LimitsPage'),
   '/audit': () => import('./operate/AuditPage'),
+  '/unresolved': () => import('./pages/UnresolvedPage'),
   '/incidents': () => import('./incidents/IncidentsPage'),
   '/cluster': () => import('./operate/ClusterPage'),
   '/dead-letters': () => import('./operate/DeadLettersPage'),

@@ -99,7 +99,7 @@ export default function HomePage() {
           <StatusBadge state="unknown" word={false} />
           <div>
             <h2>Did {isJobId(line.id) ? 'a job’s call' : `“${heading(line.waitingFor.find((hold) => hold.startsWith('outcome'))?.split('/').at(-1) ?? '')}”`} take effect?</h2>
-            <p>The response was lost. The call belongs to “{heading(line.workflow.name)}” ({about(line)}), which started {span(now - Date.parse(line.startedAt))} ago. It is not retried until you resolve it.</p>
+            <p>The call belongs to “{heading(line.workflow.name)}” ({about(line)}), which started {span(now - Date.parse(line.startedAt))} ago. It is not retried until you resolve it. <Link to="/unresolved">Show all such calls.</Link></p>
           </div>
           {line.owner && viewer.separation === 'teams' && !mayOpenConversation(viewer, { caller: line.owner.principal })
             ? <p>Ask {line.owner.principal} to resolve it.</p>

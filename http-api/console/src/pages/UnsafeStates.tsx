@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query'
-import { read } from '../api/gateway'
+import { gateway, read, unwrap } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
+import { ActionDialog } from '../forms/ActionDialog'
 import { DialogButton } from '../forms/dialogs'
 import { SafeDefaultsForm } from '../teams/SafeDefaultsForm'
 import { SeparationForm } from '../teams/SeparationForm'
@@ -10,6 +11,8 @@ import css from './HomePage.module.css'
 
 const SHOWN = 5
 const STALE_MS = 60_000
+
+const resumeCopy = () => unwrap(gateway.POST('/v1/database-copy/resume'))
 
 /** Loads the ways in which the gateway is open, if the user may see them. */
 export const useUnsafeStates = () =>
@@ -43,6 +46,12 @@ export function UnsafeStates() {
             )}
             <p>{remedy.split('`').map((part, index) => (index % 2 ? <code key={index}>{part}</code> : part))}</p>
           </div>
+          {code === 'database_copy' && may('admin:freeze:write') && (
+            <ActionDialog button="Resume …" title="Resume this copy?" act="Resume" look="plain" send={resumeCopy}>
+              <p>Resume it only if the original gateway has stopped for good. New work then runs normally.</p>
+              <p>The writes of earlier runs get unknown outcomes instead of being sent again.</p>
+            </ActionDialog>
+          )}
           {code === 'safe_defaults_off' && may('admin:role:write') && (
             <DialogButton button="Turn the safe defaults on …" look="plain">
               <SafeDefaultsForm />

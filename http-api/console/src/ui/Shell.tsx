@@ -50,10 +50,10 @@ export function Shell() {
         {!up && <p role="status" className={css.cut}>The gateway is not responding. This page shows the last known state and reconnects automatically.</p>}
         {who?.frozenCopy && (
           <p role="status" className={css.cut}>
-            <b>This gateway is a frozen copy and sends nothing.</b> Calls that you approve here are sent only if an operator releases it.
-            {who.operator && <> To see what a release would send, run <code>signalbox server status</code>.</>}
+            <b>This gateway is a frozen copy and sends nothing.</b> If it replaces its original, an operator runs <code>signalbox server resume</code>.
           </p>
         )}
+        {who?.restoredWrites && <p role="status" className={css.cut}>Writes from before the restore wait. <Link to="/unresolved">Resolve them.</Link></p>}
         {upgrade?.finalized === false && (
           <p role="status" className={css.cut}>
             <b>The upgrade is not finalized.</b> You can still roll back, and features that need format level {upgrade.newestLevel} are off.

@@ -63,7 +63,7 @@ export type SectionName = keyof typeof SECTIONS
 export interface Section { name: SectionName; to: string; tabs: Tab[] }
 
 /** The tabs of the pages whose paths do not begin with that of a tab, by the first part of the path. */
-const PARENT_TABS: Record<string, string> = { evaluations: '/suites', threads: '/calls', 'model-comparisons': '/calls', schedules: '/workflows' }
+const PARENT_TABS: Record<string, string> = { evaluations: '/suites', threads: '/calls', 'model-comparisons': '/calls', schedules: '/workflows', unresolved: '/runs' }
 
 /** Returns the sections that have a page which the viewer may open, with only those pages. */
 export function sectionsFor(viewer: Viewer): Section[] {

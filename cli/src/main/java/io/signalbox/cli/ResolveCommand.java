@@ -2,22 +2,29 @@ package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.ResolutionList.Binding;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The {@code resolve} command, which reports the result of a call whose outcome is unknown. */
+/** The {@code resolve} command, which reports the results of calls whose outcomes are unknown. */
 @CommandLine.Command(
     name = "resolve",
     description = "Resolve a call with an unknown outcome so that its run can continue.")
 final class ResolveCommand extends ServerCommand {
-  @Parameters(index = "0", paramLabel = "RUN", description = "The ID of the waiting run.")
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "RUN",
+      description = "The ID of the waiting run.")
   private String run = "";
 
   @Parameters(
       index = "1",
+      arity = "0..1",
       paramLabel = "OUTCOME",
       description =
           "One of succeeded, failed or retry. Use retry if the call had no effect and must be sent"
@@ -43,8 +50,30 @@ final class ResolveCommand extends ServerCommand {
       description = "The call's result, as JSON, @FILE or - for standard input.")
   private Optional<String> result = Optional.empty();
 
+  @Option(
+      names = "--from",
+      paramLabel = "FILE",
+      description =
+          "Resolve many calls. Each line has a key or a run, an outcome, and optionally a JSON result.")
+  private Optional<String> from = Optional.empty();
+
+  @Option(names = "--dry-run", description = "With --from, only show what would be resolved.")
+  private boolean dryRun;
+
+  @Option(names = "--yes", description = "With --from, do not ask for confirmation.")
+  private boolean yes;
+
   @Override
   protected int execute(GatewayClient client) throws CliException {
+    if (from.isPresent()) {
+      if (!run.isEmpty() || call.isPresent() || result.isPresent()) {
+        throw usage("With --from, the file names the calls, outcomes and results.");
+      }
+      return resolveAll(client, ResolutionList.parse(InputReader.readFile(from.get())));
+    }
+    if (outcome.isEmpty() || dryRun) {
+      throw usage("Give RUN and OUTCOME, or --from FILE. Only --from has a dry run.");
+    }
     String path = new ShortIdResolver(client).runPath(run);
     JsonNode pendingCall = findPendingCall(client.get(path));
     ObjectNode body =
@@ -58,6 +87,49 @@ final class ResolveCommand extends ServerCommand {
     }
     JsonNode updatedRun = client.post(path + "/resolve", body);
     return show(updatedRun, () -> print(updatedRun, body));
+  }
+
+  /** Sends each resolution as a request of its own, and fails if a line has resolved nothing. */
+  private int resolveAll(GatewayClient client, List<ResolutionList.Line> lines)
+      throws CliException {
+    List<Binding> bindings = ResolutionList.bind(lines, client.getAll(UnresolvedCommand.PATH));
+    long bound = bindings.stream().filter(Binding.Bound.class::isInstance).count();
+    if (!dryRun
+        && !yes
+        && bound > 0
+        && !InputReader.confirm("Resolve %d call(s)?".formatted(bound))) {
+      throw CliException.local("Nothing was resolved.", "Answer yes, or pass --yes or --dry-run.");
+    }
+    List<JsonNode> report = new ArrayList<>();
+    for (Binding binding : bindings) {
+      ObjectNode item =
+          CliJson.object()
+              .put("name", binding.line().name())
+              .put("outcome", binding.line().outcome());
+      switch (binding) {
+        case Binding.Skipped it -> item.put("status", "skipped").put("detail", it.reason());
+        case Binding.Bound it -> send(client, it, item);
+      }
+      report.add(item);
+    }
+    printItems(report, "The file has no lines.", "name", "outcome", "status", "detail");
+    return report.stream().allMatch(it -> it.path("status").asText().matches("resolved|planned"))
+        ? 0
+        : 1;
+  }
+
+  private void send(GatewayClient client, Binding.Bound bound, ObjectNode item) {
+    JsonNode waiting = bound.call();
+    item.put("call", waiting.path("call").asText()).put("status", dryRun ? "planned" : "resolved");
+    item.put("detail", (waiting.path("target").asText() + " " + waiting.path("arguments")).strip());
+    String path = "/v1/runs/" + CliPathEncoder.encode(waiting.path("run").asText()) + "/resolve";
+    try {
+      if (!dryRun) {
+        var _ = client.post(path, bound.toRequest(reason));
+      }
+    } catch (CliException e) {
+      item.put("status", "failed").put("detail", e.getMessage());
+    }
   }
 
   private void print(JsonNode updatedRun, JsonNode resolution) {

@@ -79,7 +79,7 @@ final class SignalboxCommand {
     group("server", "Start, stop, inspect and upgrade a server.")
         .verbs(LauncherCommands.start(), LauncherCommands.stop(), StatusCommand.class)
         .verbs(LauncherCommands.logs(), LauncherCommands.dataDir(), UpgradeCommand.class)
-        .verbs(DefaultsCommand.class)
+        .verbs(DefaultsCommand.class, ResumeCopyCommand.class)
         .verb("run", LauncherCommands.serve());
     group("resources", "Apply policies, webhooks (hook, channel) and other resources.")
         .verbs(ApplyCommand.class, DiffCommand.class, ExportCommand.class, DeployCommand.class)
@@ -98,7 +98,8 @@ final class SignalboxCommand {
         .verb("test", LauncherCommands.tryWorkflows())
         .verb("send-events", EventsCommand.class);
     noun(RunsCommand.class, "List, show, search, watch, retry and cancel runs, or ask why.")
-        .verbs(SearchCommand.class, WatchCommand.class, WhyCommand.class, ResolveCommand.class)
+        .verbs(SearchCommand.class, WatchCommand.class, WhyCommand.class)
+        .verbs(UnresolvedCommand.class, ResolveCommand.class)
         .verbs(RunControlCommand.RetryCommand.class, RunControlCommand.CancelCommand.class)
         .verbs(RunControlCommand.MigrateCommand.class, RunControlCommand.ForkCommand.class);
     noun(ApprovalsCommand.class, "List, show, approve and reject approval requests.")

@@ -139,6 +139,7 @@ class AuthorizationMatrixJourney {
           "POST /v1/audit/keys",
           "GET /v1/cluster/upgrade",
           "POST /v1/cluster/upgrade/finalize",
+          "POST /v1/database-copy/resume",
           "POST /v1/cluster/members/{address}/drain");
 
   private final Client anybody = GATEWAY.client().as("");

@@ -224,6 +224,7 @@ unrelated:
     /v1/budgets: GET
     /v1/budgets/{name}: GET PUT DELETE
     /v1/budgets/{name}/corrections: POST
+    /v1/database-copy/resume: POST
     /v1/freezes: GET POST
     /v1/freezes/{id}: GET DELETE
     /v1/guardrails: GET
@@ -257,6 +258,7 @@ unrelated:
     /v1/runs/{id}/conversations/{conversation}: GET DELETE
     /v1/runs/{id}/words: GET
     /v1/blobs/{digest}: GET
+    /v1/unknown-outcomes: GET
     /v1/affected-runs: GET
     /v1/affected-runs/dismiss: POST
     /v1/actions/{id}/corrections: POST

@@ -937,6 +937,28 @@ paths:
                 properties: {source: {type: string}, id: {type: string}, type: {type: string}, fresh: {type: boolean}, deadLetter: {type: string, description: The dead letter that keeps a delivery with a new ID and an earlier signature.}}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/unknown-outcomes:
+    get:
+      operationId: listUnknownOutcomes
+      summary: List the calls that wait to be resolved
+      description: >-
+        Lists the calls whose unknown outcomes wait for a person, such as the writes of runs from before a restore, newest run first.
+        The limit counts runs, and a page has all waiting calls of its runs. Requires `run:read`.
+      tags: [runs]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200":
+          description: A page of calls.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items]
+                properties:
+                  items: {type: array, items: {$ref: "#/components/schemas/UnknownOutcome"}}
+                  nextCursor: {type: string}
+                  unreadable: {$ref: "#/components/schemas/UnreadableItems"}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/affected-runs:
     get:
       operationId: listAffectedRuns
@@ -6525,6 +6547,17 @@ components:
         reason: {type: string, description: The error of the last attempt.}
         run: {type: string, description: The run that the delivery was for. It is empty for a hook's delivery.}
         body: {description: The payload that was not delivered.}
+    UnknownOutcome:
+      type: object
+      required: [run, task, call, code, resolvedCalls]
+      properties:
+        run: {type: string}
+        task: {type: string}
+        call: {type: string, description: "The call's idempotency key, which also names it in a resolution."}
+        code: {type: string, description: "The error code that says why the outcome is unknown, such as `restored`."}
+        resolvedCalls: {type: array, items: {type: string}, description: The keys of the run's calls that a person has resolved before.}
+        target: {type: string, description: The tool or the address. It is absent if the caller may not read the run.}
+        arguments: {description: They are absent if the caller may not read the run.}
     AffectedRun:
       type: object
       required: [run, cause, foundAt, storedRows, lostRows, calls, complete]

@@ -44,6 +44,7 @@ import io.signalbox.http.rest.run.RunHistoryRoutes;
 import io.signalbox.http.rest.run.RunMigrationRoutes;
 import io.signalbox.http.rest.run.RunRoutes;
 import io.signalbox.http.rest.run.SavedSearchRoutes;
+import io.signalbox.http.rest.run.UnknownOutcomeRoutes;
 import io.signalbox.http.rest.support.FeedFollower;
 import io.signalbox.http.rest.support.RequestTimeouts;
 import io.signalbox.http.rest.usage.ThreadRoutes;
@@ -146,6 +147,7 @@ public record RestEndpoints(
             new ConnectorRoutes(system, timeouts.askTimeout()).endpoints(),
             new WorkflowRoutes(modules).endpoints(),
             new RunRoutes(modules, starter, modelRuns, timeouts.maxWait()).endpoints(),
+            new UnknownOutcomeRoutes(modules).endpoints(),
             new ChangeRoutes(system, modules, streamLimiter, timeouts.heartbeat()).endpoints(),
             new RunHistoryRoutes(modules, modelContent, timeouts, streamLimiter).endpoints(),
             new BlobRoutes(modules, blobs).endpoints(),

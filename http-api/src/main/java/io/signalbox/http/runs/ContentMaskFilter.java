@@ -34,6 +34,7 @@ public record ContentMaskFilter(ModuleClients modules) {
       Pattern.compile(
           "/v1/(runs|approvals|threads|model-calls|model-comparisons|evaluations|incidents|memory"
               + "|search|mailboxes|dead-letters|affected-runs|policies/replay|audit/report|suites/\\{name}/cases"
+              + "|unknown-outcomes"
               + "|(agents|crews)/\\{name}/sessions)(/.*)?|/v1/audit|/jobs/\\{job}/(recording|comparison)");
 
   /** These routes answer a caller's own message, hand out a trial's task, or serve a feed. */
@@ -44,11 +45,18 @@ public record ContentMaskFilter(ModuleClients modules) {
 
   /** The lists whose items each belong to a run. */
   private static final Set<String> LISTS =
-      Set.of("/v1/runs", "/v1/approvals", "/v1/dead-letters", "/v1/affected-runs", "/v1/audit");
+      Set.of(
+          "/v1/runs",
+          "/v1/approvals",
+          "/v1/dead-letters",
+          "/v1/affected-runs",
+          "/v1/audit",
+          "/v1/unknown-outcomes");
 
   /** The routes that show the requests of calls, whose settings are masked by their names too. */
   private static final Set<String> WITH_REQUESTS =
-      Set.of("/v1/runs/{id}/history", "/v1/runs/{id}/diagnosis", "/v1/audit");
+      Set.of(
+          "/v1/runs/{id}/history", "/v1/runs/{id}/diagnosis", "/v1/audit", "/v1/unknown-outcomes");
 
   /** The routes whose content cannot be traced to a workflow. */
   private static final Set<String> WITHOUT_RUN = Set.of("/v1/blobs/{digest}", "/v1/audit/report");

@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,10 +93,32 @@ public record UnsafeStateRoutes(
       states.add(UnsafeState.of("schedule_of_offboarded_person", problem, remedy, schedules));
     }
     if (call.caller().operator()) {
-      copyFreeze.copy().map(it -> describe(call, it)).ifPresent(states::addFirst);
+      copyFreeze
+          .copy()
+          .flatMap(it -> it.isResumed() ? describeResumed(it) : Optional.of(describe(call, it)))
+          .ifPresent(states::addFirst);
       states.addAll(ofNode.get());
     }
     return ApiResponse.ok(Map.of("items", states));
+  }
+
+  /** Returns nothing once the work from before the copy has ended. */
+  private static Optional<UnsafeState> describeResumed(CopyFreeze.Copy copy) {
+    List<String> items = new ArrayList<>();
+    new TreeMap<>(copy.waitingWrites())
+        .forEach(
+            (tenant, it) -> items.add("%s: %d write(s) wait for a person".formatted(tenant, it)));
+    new TreeMap<>(copy.store().countEarlierRuns())
+        .forEach(
+            (tenant, it) ->
+                items.add("%s: %d earlier run(s) are unfinished".formatted(tenant, it)));
+    return Optional.of(
+            UnsafeState.of(
+                "restored_work",
+                "This database was restored, and new work runs normally. The original may have made the next writes of earlier runs, so those writes get unknown outcomes.",
+                "In each tenant, list the writes with `signalbox runs unresolved`, look them up in the other systems, and report their outcomes with `signalbox runs resolve --from FILE`. Repeat this as the runs reach further writes.",
+                items))
+        .filter(_ -> !items.isEmpty());
   }
 
   private UnsafeState describe(ApiCall call, CopyFreeze.Copy copy) {

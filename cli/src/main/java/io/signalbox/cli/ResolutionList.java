@@ -1,0 +1,105 @@
+package io.signalbox.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Binds the lines of a list of resolutions to the calls that wait. A line binds only to a call that
+ * it could not have meant differently before, so applying a list twice resolves nothing further.
+ */
+final class ResolutionList {
+  private static final List<String> OUTCOMES = List.of("succeeded", "failed", "retry");
+
+  /** A line of the form {@code KEY_OR_RUN OUTCOME [RESULT]}. */
+  record Line(String name, String outcome, Optional<JsonNode> result) {}
+
+  /** A line and its call, or else the reason why it has none. */
+  sealed interface Binding {
+    Line line();
+
+    /** The line resolves this item of the list of unknown outcomes. */
+    record Bound(Line line, JsonNode call) implements Binding {
+      ObjectNode toRequest(String reason) {
+        ObjectNode body =
+            CliJson.object()
+                .put("task", call.path("task").asText())
+                .put("call", call.path("call").asText())
+                .put("outcome", line.outcome())
+                .put("reason", reason);
+        line.result().ifPresent(it -> body.set("result", it));
+        return body;
+      }
+    }
+
+    /** The line resolves nothing. */
+    record Skipped(Line line, String reason) implements Binding {}
+  }
+
+  private ResolutionList() {}
+
+  /** Parses all lines except empty ones and comments, and fails on the first that is invalid. */
+  static List<Line> parse(String text) throws CliException {
+    List<Line> lines = new ArrayList<>();
+    for (String line : text.lines().map(String::strip).toList()) {
+      if (line.isEmpty() || line.startsWith("#")) {
+        continue;
+      }
+      String[] parts = line.split("\\s+", 3);
+      // A result that begins like this would name another file or the standard input.
+      if (parts.length < 2
+          || !OUTCOMES.contains(parts[1])
+          || (parts.length == 3 && parts[2].matches("-|@.*"))) {
+        throw CliException.local(
+            "The line '%s' is invalid, so nothing was resolved.".formatted(line),
+            "Write a key or a run, then succeeded, failed or retry, and optionally a JSON result.");
+      }
+      Optional<JsonNode> result =
+          parts.length == 3 ? Optional.of(InputReader.readJson(parts[2])) : Optional.empty();
+      lines.add(new Line(parts[0], parts[1], result));
+    }
+    return lines;
+  }
+
+  /** Binds each line, and fails if two lines name one call. */
+  static List<Binding> bind(List<Line> lines, List<JsonNode> waiting) throws CliException {
+    List<Binding> bindings = lines.stream().map(it -> bind(it, waiting)).toList();
+    Set<String> keys = new HashSet<>();
+    for (Binding binding : bindings) {
+      if (binding instanceof Binding.Bound it && !keys.add(it.call().path("call").asText())) {
+        throw CliException.local(
+            "Two lines name the call %s, so nothing was resolved."
+                .formatted(it.call().path("call").asText()),
+            "Remove one of them.");
+      }
+    }
+    return bindings;
+  }
+
+  private static Binding bind(Line line, List<JsonNode> waiting) {
+    List<JsonNode> byKey = find(waiting, "call", line.name());
+    List<JsonNode> byRun = find(waiting, "run", line.name());
+    if (byKey.isEmpty() && byRun.isEmpty()) {
+      return new Binding.Skipped(line, "No such call waits.");
+    }
+    if (byKey.size() + byRun.size() > 1) {
+      return new Binding.Skipped(line, "Several calls match. Name one by its key.");
+    }
+    JsonNode call = byKey.isEmpty() ? byRun.getFirst() : byKey.getFirst();
+    List<String> resolved = call.path("resolvedCalls").valueStream().map(JsonNode::asText).toList();
+    if (resolved.contains(line.name())) {
+      return new Binding.Skipped(line, "The call was retried before. Resolve it singly.");
+    }
+    return byKey.isEmpty() && !resolved.isEmpty()
+        ? new Binding.Skipped(line, "The run was resolved before. Name its next call by its key.")
+        : new Binding.Bound(line, call);
+  }
+
+  private static List<JsonNode> find(List<JsonNode> calls, String field, String value) {
+    return calls.stream().filter(it -> it.path(field).asText().equals(value)).toList();
+  }
+}

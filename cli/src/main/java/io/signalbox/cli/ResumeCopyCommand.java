@@ -1,0 +1,23 @@
+package io.signalbox.cli;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+
+/** The {@code resume} command, which declares that a frozen copy replaces its original. */
+@CommandLine.Command(
+    name = "resume",
+    description = "Start new work on a restored database, and repeat no write of earlier runs.")
+final class ResumeCopyCommand extends ServerCommand {
+  @Option(names = "--yes", description = "Do not ask whether the original has stopped.")
+  private boolean yes;
+
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    if (!yes && !InputReader.confirm("Has the original gateway stopped for good?")) {
+      throw CliException.local("The copy was not resumed.", "Answer yes, or pass --yes.");
+    }
+    return showLine(
+        client.post("/v1/database-copy/resume", CliJson.object()),
+        "The copy is resumed. List the writes that wait for you with `signalbox runs unresolved`.");
+  }
+}

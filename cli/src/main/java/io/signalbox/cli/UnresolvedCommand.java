@@ -1,0 +1,28 @@
+package io.signalbox.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import picocli.CommandLine;
+
+/** The {@code unresolved} command, which lists every call that waits for a person's resolution. */
+@CommandLine.Command(
+    name = "unresolved",
+    description = "List the calls with an unknown outcome, such as the writes of restored runs.")
+final class UnresolvedCommand extends ServerCommand {
+  static final String PATH = "/v1/unknown-outcomes";
+
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    List<JsonNode> calls = client.getAll(PATH);
+    TextTable table = new TextTable("KEY", "RUN", "CAUSE", "TOOL", "ARGUMENTS");
+    for (JsonNode it : calls) {
+      table.row(
+          it.path("call").asText(),
+          it.path("run").asText(),
+          it.path("code").asText(),
+          it.path("target").asText(),
+          it.path("arguments").toString());
+    }
+    return printItems(calls, "No call waits to be resolved.", table);
+  }
+}
