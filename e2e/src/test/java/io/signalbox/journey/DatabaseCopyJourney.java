@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.bench.kit.BenchPostgres;
 import io.signalbox.bench.kit.BenchPostgres.DatabaseHandle;
 import io.signalbox.boot.GatewayNode;
+import io.signalbox.extension.ExtensionRegistry;
 import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.testing.TestTime;
 import java.nio.file.Files;
@@ -14,15 +15,22 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A copy of a running gateway's database sends nothing until an operator releases it. */
+/**
+ * A copy of a running gateway's database sends nothing until an operator resumes or releases it.
+ */
 @Tag("long")
 class DatabaseCopyJourney {
   private static final List<String> PATHS = List.of("/pay", "/tick", "/sink", "/notice", "/mcp");
+
+  private static final String MODEL_PATH = "/v1/chat/completions";
+  private static final String RESUME = "/v1/database-copy/resume";
+  private static final String CHAT = "{model: own/m, messages: [{role: user, content: Hello}]}";
 
   @TempDir private Path data;
 
@@ -42,11 +50,8 @@ class DatabaseCopyJourney {
         leaveWork(client(node), outside.url());
         Eventually.get("a tick", () -> outside.received("/tick"), it -> !it.isEmpty());
       }
-      // The database then looks as it does while the node runs, or after its crash.
-      original.execute("update cluster_node set joined = true");
-      server.database("postgres").execute("create database staging template original");
+      String copy = copy(server, "original", "staging");
       server.database("staging").execute("update notification set state = 'due', next_try = now()");
-      String copy = server.database("staging").gatewayUrl();
       List<Integer> before = count(outside);
       String releasedKey;
 
@@ -114,15 +119,169 @@ class DatabaseCopyJourney {
       try (GatewayNode node = LiveGateway.start(data, original.gatewayUrl(), settings)) {
         Client client = client(node);
         assertThat(findCopyState(client)).isEmpty();
-        client
-            .post(
-                "/v1/approvals/" + client.approvalOf("invoice") + "/decisions",
-                "{decision: approve}")
-            .expect(200);
+        approve(client, "invoice");
         client.completed("invoice");
         assertThat(findKey(client)).isEqualTo(releasedKey);
       }
     }
+  }
+
+  @Test
+  void aResumedCopyStartsNewWorkOnAllNodesAndRepeatsNoWrite() throws Exception {
+    Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwx--x--x"));
+    try (RecordingService outside = RecordingService.open();
+        BenchPostgres server =
+            BenchPostgres.start(data.resolve("server"), Map.of("fsync", "off"))) {
+      PATHS.forEach(path -> outside.on(path, _ -> Said.json(200, "{}")));
+      String reply =
+          "{choices: [{message: {role: assistant, content: Hello}, finish_reason: stop}]}";
+      String completion = Client.yaml(reply).toString();
+      outside.on(MODEL_PATH, _ -> Said.json(200, completion));
+      String settings = LiveGateway.masterKey();
+      DatabaseHandle original = server.createDatabase("original");
+      try (GatewayNode node = LiveGateway.start(data, original.gatewayUrl(), settings)) {
+        leaveWork(client(node), outside.url());
+        leaveTriggers(client(node));
+      }
+      original.execute("update schedule set next_at = now()");
+      String copy = copy(server, "original", "restored");
+
+      try (GatewayNode first = LiveGateway.start(data, copy, settings)) {
+        Client client = client(first);
+        try (GatewayNode second =
+            LiveGateway.startNode(2, data, copy, settings, ExtensionRegistry.installed())) {
+          Client other = client(second);
+          assertRefusesNewCalls(other);
+          awaitMetric(other, "signalbox_copy_frozen 1");
+          for (String run : List.of("invoice", "unwanted", "emitter")) {
+            approve(client, run);
+          }
+          client.start("orders", "id: accepted");
+          client.keyFor("user:ada", "admin").post(RESUME, "{}").problem(403);
+
+          client.post(RESUME, "{}").expect(200);
+
+          client.post("/v1/chat/completions", CHAT).expect(200);
+          Eventually.get(
+              "a model call on the other node",
+              () -> other.post("/v1/chat/completions", CHAT).response().statusCode(),
+              it -> it == 200);
+          assertThat(outside.received(MODEL_PATH)).as("the refused calls stay unsent").hasSize(2);
+          other.completed("accepted");
+          publish(other, "second");
+          // Two orders, the overdue firing, and the runs of an emitted and of a gathered event.
+          JsonNode waiting = awaitUnresolved(other, 5);
+          assertThat(waiting.findValuesAsText("code")).containsOnly("restored");
+          assertThat(waiting.findValues("invoice"))
+              .extracting(JsonNode::asInt)
+              .containsExactly(4711, 4711);
+          assertThat(outside.received("/pay")).hasSize(1);
+          awaitMetric(other, "signalbox_restored_writes 5");
+          awaitMetric(other, "signalbox_copy_frozen 0");
+          assertThat(other.get("/v1/unsafe-states").response().body()).contains("restored_work");
+          other.post(RESUME, "{}").expect(200);
+          Eventually.get(
+              "the audit entry",
+              () -> other.get("/v1/audit?action=database-copy.post").response().body(),
+              it -> it.contains(RESUME));
+        }
+      }
+      String again = copy(server, "restored", "again");
+      server.database("restored").execute("update cluster_node set joined = false");
+      try (GatewayNode node = LiveGateway.start(data, copy, settings)) {
+        Client client = client(node);
+        assertThat(client.get("/v1/me").json().path("restoredWrites").asInt()).isEqualTo(5);
+        for (JsonNode it : awaitUnresolved(client, 5)) {
+          String run = it.path("run").asText();
+          String resolution =
+              "{task: '%s', call: '%s', outcome: %s, reason: checked}"
+                  .formatted(
+                      it.path("task").asText(),
+                      it.path("call").asText(),
+                      run.equals("invoice") ? "retry" : "succeeded");
+          client.post("/v1/runs/" + run + "/resolve", resolution).expect(202);
+          client.completed(run);
+        }
+        assertThat(outside.received("/pay")).hasSize(2);
+        publish(client, "first");
+        publish(client, "second");
+        Eventually.get("a run of new events", () -> outside.received("/pay"), it -> it.size() == 3);
+        Eventually.get(
+            "the end of the alarm",
+            () -> client.get("/v1/unsafe-states").response().body(),
+            it -> !it.contains("restored_work"));
+        awaitMetric(client, "signalbox_restored_writes 0");
+      }
+      try (GatewayNode node = LiveGateway.start(data, again, settings)) {
+        Client client = client(node);
+        assertThat(findCopyState(client)).as("a copy of a resumed copy is frozen").isPresent();
+        client.post(RESUME, "{}").expect(200);
+        client.send("DELETE", "/v1/freezes/database-copy", "").expect(204);
+        client.completed("unwanted");
+        client.post(RESUME, "{}").problem(409);
+      }
+    }
+  }
+
+  /** Copies a database that looks as it does while its nodes run, and returns the copy's URL. */
+  private static String copy(BenchPostgres server, String from, String to) throws Exception {
+    server.database(from).execute("update cluster_node set joined = true");
+    server.database("postgres").execute("create database " + to + " template " + from);
+    return server.database(to).gatewayUrl();
+  }
+
+  private static void assertRefusesNewCalls(Client client) throws Exception {
+    Map<String, String> requests =
+        Map.of(
+            "/v1/chat/completions", CHAT,
+            "/v1/embeddings", "{model: own/m, input: Hello}",
+            "/v1/messages",
+                "{model: own/m, max_tokens: 9, messages: [{role: user, content: Hello}]}");
+    for (var request : requests.entrySet()) {
+      assertThat(client.post(request.getKey(), request.getValue()).expect(503).response().body())
+          .contains("The database is a copy", "signalbox server resume");
+    }
+  }
+
+  /** Leaves a run that will emit an event, and one of the two events that start another run. */
+  private static void leaveTriggers(Client client) throws Exception {
+    String pay = "do: [{pay: {call: tool, with: {tool: pay, arguments: {}}}}]";
+    client.deploy("orders", pay);
+    client.deploy("follows", "schedule: {on: {one: {with: {type: signed}}}}\n" + pay);
+    client.deploy(
+        "gathers",
+        "schedule: {on: {all: [{with: {type: first}}, {with: {type: second}}]}}\n" + pay);
+    client.deploy(
+        "emits",
+        """
+        do:
+          - sign: {call: approval, with: {title: Sign, approvers: ['role:officer']}}
+          - tell: {emit: {event: {with: {source: 'urn:test', type: signed}}}}
+        """);
+    client.start("emits", "id: emitter");
+    client.waiting("emitter", "approval");
+    publish(client, "first");
+  }
+
+  private static void publish(Client client, String type) throws Exception {
+    String event = "{specversion: '1.0', id: '%s', source: 'urn:test', type: %s}";
+    client.post("/v1/events", event.formatted(UUID.randomUUID(), type)).expect(202);
+  }
+
+  private static void approve(Client client, String run) throws Exception {
+    String path = "/v1/approvals/" + client.approvalOf(run) + "/decisions";
+    client.post(path, "{decision: approve}").expect(200);
+  }
+
+  private static JsonNode awaitUnresolved(Client client, int count) throws Exception {
+    return Eventually.get(
+        "the restored writes",
+        () -> client.get("/v1/unknown-outcomes").expect(200).json().path("items"),
+        it -> it.size() == count);
+  }
+
+  private static void awaitMetric(Client client, String line) throws Exception {
+    Eventually.get(line, () -> client.get("/metrics").response().body().contains(line), it -> it);
   }
 
   private static void leaveWork(Client client, String url) throws Exception {

@@ -1,0 +1,62 @@
+package io.signalbox.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.ResolutionList.Binding;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ResolutionListTest {
+  @Test
+  void aKeyOrARunNamesTheWaitingCall() throws Exception {
+    String text = "# checked\n\na-1 succeeded {\"id\": 7}\nb retry\nc failed";
+    assertThat(bind(text, call("a", "a-1"), call("b", "b-1")))
+        .containsExactly("a-1 succeeded {\"id\":7}", "b-1 retry", "skipped");
+  }
+
+  @Test
+  void aListThatIsAppliedAgainResolvesNoLaterWrite() throws Exception {
+    JsonNode next = call("a", "a-2", "a-1");
+    assertThat(bind("a succeeded\na-1 succeeded\na-2 failed", next))
+        .containsExactly("skipped", "skipped", "a-2 failed");
+  }
+
+  @Test
+  void aRetryWhoseResponseIsLostIsNotSentAgain() throws Exception {
+    assertThat(bind("a-1 retry", call("a", "a-1", "a-1"))).containsExactly("skipped");
+  }
+
+  @Test
+  void aRunWithSeveralWaitingCallsNeedsAKey() throws Exception {
+    assertThat(bind("a retry\na-2 retry", call("a", "a-1"), call("a", "a-2")))
+        .containsExactly("skipped", "a-2 retry");
+  }
+
+  @Test
+  void anInvalidOrContradictoryListIsRefusedAsAWhole() {
+    for (String line : List.of("a", "a done", "a succeeded {", "a succeeded @file", "a failed")) {
+      assertThatThrownBy(() -> bind("a-1 retry\n" + line, call("a", "a-1")))
+          .isInstanceOf(CliException.class);
+    }
+  }
+
+  private static List<String> bind(String text, JsonNode... waiting) throws CliException {
+    return ResolutionList.bind(ResolutionList.parse(text), List.of(waiting)).stream()
+        .map(it -> it instanceof Binding.Bound bound ? describe(bound.toRequest("why")) : "skipped")
+        .toList();
+  }
+
+  private static String describe(JsonNode request) {
+    return JsonText.fill(request, "{call} {outcome} %s", request.path("result")).strip();
+  }
+
+  private static JsonNode call(String run, String key, String... resolved) {
+    ObjectNode call = CliJson.object().put("run", run).put("call", key);
+    Stream.of(resolved).forEach(call.putArray("resolvedCalls")::add);
+    return call;
+  }
+}
