@@ -256,7 +256,7 @@ class DatabaseCopyJourney {
         """
         do:
           - sign: {call: approval, with: {title: Sign, approvers: ['role:officer']}}
-          - tell: {emit: {event: {with: {source: 'urn:test', type: signed}}}}
+          - tell: {emit: {event: {with: {source: 'https://example.com', type: signed}}}}
         """);
     client.start("emits", "id: emitter");
     client.waiting("emitter", "approval");
@@ -264,7 +264,7 @@ class DatabaseCopyJourney {
   }
 
   private static void publish(Client client, String type) throws Exception {
-    String event = "{specversion: '1.0', id: '%s', source: 'urn:test', type: %s}";
+    String event = "{specversion: '1.0', id: '%s', source: 'https://example.com', type: %s}";
     client.post("/v1/events", event.formatted(UUID.randomUUID(), type)).expect(202);
   }
 
