@@ -139,7 +139,8 @@ class McpHttpTest {
         it.trace(),
         it.owner(),
         earlier,
-        it.callId());
+        it.callId(),
+        Optional.empty());
   }
 
   private static ObjectNode offered() {

@@ -179,6 +179,7 @@ public final class ToolExecutionHarness implements AutoCloseable {
         it.trace(),
         it.owner(),
         it.earlier(),
-        it.callId());
+        it.callId(),
+        Optional.empty());
   }
 }

@@ -164,7 +164,9 @@ public final class OpenApiExtension implements Extension {
     public Outcome probe(Perform call) throws CallException {
       var masker = SecretMasker.forCall(secretStore, call);
       try {
-        return findOperation(transport.scope(call), call, masker).isIdempotent()
+        var operation = findOperation(transport.scope(call), call, masker);
+        // After a restore, a PUT or a DELETE could undo a later change.
+        return (call.mayRepeatOriginal() ? operation.isSafe() : operation.isIdempotent())
             ? ToolOutcomes.absent()
             : new Outcome.Unknown(
                 "The outcome cannot be verified because the operation leaves no marker.");

@@ -263,7 +263,7 @@ public record RunStarter(
         false,
         false,
         List.of(),
-        false);
+        Optional.empty());
   }
 
   /** Returns the caller that a run records for this request. */

@@ -82,6 +82,12 @@ public record CloudEvent(
         causedBy);
   }
 
+  /** Returns a copy with another ID and other extension attributes. */
+  public CloudEvent with(String otherId, Map<String, String> others) {
+    return new CloudEvent(
+        otherId, source, type, subject, time, datacontenttype, others, data, bare, causedBy);
+  }
+
   /** Returns the event as the people behind this caller publish it. */
   public CloudEvent publishedBy(Caller caller) {
     List<CausingPerson> people =

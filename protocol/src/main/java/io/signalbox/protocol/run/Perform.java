@@ -1,5 +1,6 @@
 package io.signalbox.protocol.run;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sent;
@@ -36,6 +37,7 @@ import java.util.function.Consumer;
  * @param owner the one for whom the call is made; absent if an earlier version sent the request
  * @param earlier present for the call of an MCP server that may rely on earlier ones
  * @param callId the id under which a model has requested the call
+ * @param restored present if a restore of the database affects the call
  */
 public record Perform(
     RunId run,
@@ -53,8 +55,18 @@ public record Perform(
     Optional<SpanId> trace,
     Optional<Owner> owner,
     Optional<EarlierCalls> earlier,
-    Optional<String> callId)
+    Optional<String> callId,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Restored> restored)
     implements Sent {
+  /**
+   * A call of a run that was restored from a backup.
+   *
+   * @param key the key that markers carry instead, which is the one that the original has used
+   * @param inDoubt whether the original may have made the call
+   * @param since the time after which it would have done so, if that is known
+   */
+  public record Restored(String key, boolean inDoubt, Optional<Instant> since) {}
+
   /**
    * The calls that may have left state in a session at the same server.
    *
@@ -91,7 +103,18 @@ public record Perform(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
+  }
+
+  /** Returns the key by which the called service recognizes the call. */
+  public String idempotencyKey() {
+    return restored.map(Restored::key).orElse(key);
+  }
+
+  /** Returns whether the original of a restored database may have made the call. */
+  public boolean mayRepeatOriginal() {
+    return restored.filter(Restored::inDoubt).isPresent();
   }
 
   /** Returns whether the call is that of a tool of this kind. */
@@ -166,7 +189,8 @@ public record Perform(
         trace,
         owner,
         earlier,
-        callId);
+        callId,
+        restored);
   }
 
   /** The changeable parts of a copy. */

@@ -108,6 +108,9 @@ import java.util.Optional;
   @JsonSubTypes.Type(name = "runQueued", value = RunEvent.RunQueued.class),
   @JsonSubTypes.Type(name = "runPlaced", value = RunEvent.RunPlaced.class),
   @JsonSubTypes.Type(name = "runAdmitted", value = RunEvent.RunAdmitted.class),
+  @JsonSubTypes.Type(name = "runRestored", value = RunEvent.RunRestored.class),
+  @JsonSubTypes.Type(name = "doubtEnded", value = RunEvent.DoubtEnded.class),
+  @JsonSubTypes.Type(name = "runReleased", value = RunEvent.RunReleased.class),
   @JsonSubTypes.Type(name = "callHeld", value = RunEvent.CallHeld.class),
   @JsonSubTypes.Type(name = "callLeased", value = RunEvent.CallLeased.class),
   @JsonSubTypes.Type(name = "callAnswered", value = RunEvent.CallAnswered.class),
@@ -540,7 +543,15 @@ public sealed interface RunEvent {
       Optional<ToolRisk> risk,
       Optional<String> cleared,
       Optional<String> code)
-      implements RunEvent {}
+      implements RunEvent {
+    /**
+     * Returns whether nothing is sent, and the event records the attempt that the original of a
+     * restored database may have made. Journal format 13.
+     */
+    public boolean standsForOriginal() {
+      return code.equals(ErrorCode.RESTORED.asField());
+    }
+  }
 
   /** It is unknown whether the call took effect. {@code policy} determines what happens next. */
   record CallUnknown(
@@ -565,6 +576,11 @@ public sealed interface RunEvent {
      */
     public ErrorCode errorCode() {
       return LegacyErrorPhrases.resolveUnknownOutcome(code, why);
+    }
+
+    /** Returns whether the original of a restored database may have made the call. */
+    public boolean followsRestore() {
+      return code.equals(ErrorCode.RESTORED.asField());
     }
 
     /** Returns whether the call's task ends next, and the run goes on to learn the outcome. */
@@ -1021,6 +1037,43 @@ public sealed interface RunEvent {
 
   /** The run has its key, and keeps it until it has ended and none of its work is in flight. */
   record RunAdmitted(String key) implements RunEvent, OfKey {}
+
+  /** An event that concerns a restore of the run's database. Journal format 13. */
+  sealed interface OfRestore {}
+
+  /**
+   * The database is a copy, and its original may have gone on with this run.
+   *
+   * @param run the run's own id, which a fork of it does not have
+   * @param foundAt when the copy was found
+   * @param branches the tasks whose course depends on data
+   */
+  record RunRestored(String run, Instant foundAt, RestoreDoubt doubt, List<String> branches)
+      implements RunEvent, OfRestore {
+    public RunRestored {
+      branches = List.copyOf(branches);
+    }
+  }
+
+  /**
+   * The original has not made this write.
+   *
+   * @param within the enclosing executions whose later subtasks it cannot have reached either
+   * @param whole whether that covers the whole run, and so its compensations
+   */
+  record DoubtEnded(long id, String task, List<Long> within, boolean whole)
+      implements RunEvent, OfRestore {
+    public DoubtEnded {
+      within = List.copyOf(within);
+    }
+  }
+
+  /**
+   * An operator has released the copy, so the run's writes are sent.
+   *
+   * @param holdsCompensations whether its compensations still wait, because their cause is older
+   */
+  record RunReleased(boolean holdsCompensations) implements RunEvent, OfRestore {}
 
   /**
    * A call was not sent and waits for a freeze to end, for consent, for an answer, for capacity

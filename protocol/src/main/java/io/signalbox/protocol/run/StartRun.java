@@ -29,7 +29,7 @@ import java.util.function.Consumer;
  * @param causedBy the people behind the event or the schedule that starts the run
  * @param keepsWrites whether the run takes over the writes of the replaced child's own tasks too
  * @param followsRetry whether an operator has retried the parent's task; release 0.6 ignores it
- * @param inDoubt whether the original of a restored database may have started this run too
+ * @param doubt present if the original of a restored database may have started this run too
  */
 public record StartRun(
     WorkflowRef workflow,
@@ -47,7 +47,7 @@ public record StartRun(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean keepsWrites,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean followsRetry,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<CausingPerson> causedBy,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean inDoubt) {
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RestoreDoubt> doubt) {
   @JsonCreator
   public StartRun {
     labels = Map.copyOf(labels);
@@ -97,7 +97,12 @@ public record StartRun(
 
   /** Returns a copy that says whether the original of a restored database may have made it too. */
   public StartRun withDoubt(boolean mayBeRepeat) {
-    return copy(it -> it.inDoubt = mayBeRepeat);
+    return inheriting(Optional.of(RestoreDoubt.SAME_KEYS).filter(_ -> mayBeRepeat));
+  }
+
+  /** Returns a copy that takes over the doubt about the work that causes it, if there is one. */
+  public StartRun inheriting(Optional<RestoreDoubt> inherited) {
+    return copy(it -> it.doubt = inherited.or(() -> doubt));
   }
 
   /** Returns a copy with the given parent span. */
@@ -134,7 +139,7 @@ public record StartRun(
         false,
         false,
         List.of(),
-        false);
+        Optional.empty());
   }
 
   /** Creates a run without a parent. */
@@ -167,7 +172,7 @@ public record StartRun(
         it.keepsWrites,
         it.followsRetry,
         it.causedBy,
-        it.inDoubt);
+        it.doubt);
   }
 
   /** The changeable parts of a copy. */
@@ -181,6 +186,6 @@ public record StartRun(
     boolean keepsWrites = keepsWrites();
     boolean followsRetry = followsRetry();
     List<CausingPerson> causedBy = causedBy();
-    boolean inDoubt = inDoubt();
+    Optional<RestoreDoubt> doubt = doubt();
   }
 }

@@ -175,6 +175,7 @@ public record RunProjection(
           hold(it.id(), kind, it.task(), Optional.of(it.rule()));
         }
         case RunEvent.RunFrozen _, RunEvent.RunThawed _, RunEvent.OfKey _ -> {}
+        case RunEvent.OfRestore _ -> {}
         case RunEvent.ChildPinned it -> hold(it.id(), "run", it.task(), Optional.empty());
         case RunEvent.ApprovalDecided it when it.settled() -> release(it.id());
 

@@ -157,6 +157,7 @@ final class RunTraceBuilder {
         }
       }
       case RunEvent.ReplayStarted _, RunEvent.OfJobLease _, RunEvent.OfKey _ -> {}
+      case RunEvent.OfRestore _ -> {}
       case RunEvent.CallReplayed it ->
           calls
               .getOrDefault(run.id() + "-" + it.id(), executionSpan(it.id()))

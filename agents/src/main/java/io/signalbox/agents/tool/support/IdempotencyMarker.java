@@ -18,7 +18,10 @@ public record IdempotencyMarker(String text) {
 
   public static IdempotencyMarker of(Perform request) {
     var tenant = request.run().tenant();
-    var unique = tenant.equals(LOCAL_TENANT) ? request.key() : request.key() + "@" + tenant;
+    var unique =
+        tenant.equals(LOCAL_TENANT)
+            ? request.idempotencyKey()
+            : request.idempotencyKey() + "@" + tenant;
     return new IdempotencyMarker(percentEncode(unique));
   }
 

@@ -80,8 +80,11 @@ public record MarkerSearch(String subject, int maxPages, PageReader pages) {
     return list;
   }
 
-  /** Returns a time, on the gateway's clock, before which the last attempt was not sent. */
+  /** Returns a time, on the gateway's clock, before which the call cannot have taken effect. */
   public static Optional<Instant> earliestEffect(Perform call) {
+    if (call.mayRepeatOriginal()) {
+      return call.restored().flatMap(Perform.Restored::since).map(it -> it.minus(MARGIN));
+    }
     return call.sentUntil()
         .flatMap(until -> call.tool().map(tool -> until.minus(tool.timeout()).minus(MARGIN)));
   }

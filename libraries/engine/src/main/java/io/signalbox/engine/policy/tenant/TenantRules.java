@@ -77,8 +77,13 @@ public record TenantRules(
 
   /** Returns the rules that apply once a copy of the database has been released. */
   public TenantRules afterRelease() {
+    return afterResume().withRestoredAt(Optional.empty());
+  }
+
+  /** Returns the rules that apply once a copy of the database has been resumed. */
+  public TenantRules afterResume() {
     var freezes = limits.freezes().stream().filter(it -> !it.isOfCopy()).toList();
-    return with(new TenantLimits(limits.budgets(), freezes));
+    return with(new TenantLimits(limits.budgets(), freezes, restoredAt()));
   }
 
   private TenantRules with(TenantLimits others) {

@@ -10,6 +10,7 @@ import io.signalbox.engine.run.state.ChildRunEventApplier;
 import io.signalbox.engine.run.state.JobCallCaller;
 import io.signalbox.engine.run.state.RepairState;
 import io.signalbox.engine.run.state.ReplacedChildRuns;
+import io.signalbox.engine.run.state.RestoreState;
 import io.signalbox.engine.run.state.RunEffect;
 import io.signalbox.engine.run.state.RunStartInfo;
 import io.signalbox.engine.run.state.RunState;
@@ -26,6 +27,7 @@ import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.ReservedLabels;
+import io.signalbox.protocol.run.RestoreDoubt;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.run.WorkflowError;
@@ -101,7 +103,8 @@ final class ChildRunEffects {
                 Optional.of(parent),
                 JobCallCaller.of(execution).or(startInfo::caller))
             .withParentSpan(Optional.of(CallTracing.parent(run, state, execution.id())))
-            .replacing(replaced, isRepair, ReplacedChildRuns.followsRetry(state, execution));
+            .replacing(replaced, isRepair, ReplacedChildRuns.followsRetry(state, execution))
+            .inheriting(RestoreState.findDoubt(state, execution, work.key()));
     int attempt = continues ? work.attempt() : 0;
     return Stream.of(
         new RunEffect.StartChild(childId, work.key(), order, retry, attempt, startInfo.digest()));
@@ -200,7 +203,12 @@ final class ChildRunEffects {
             false,
             Optional.of(parent),
             startInfo.caller());
-    var unstarted = Optional.of(state.replay().map(order::inReplay).orElse(order));
+    Optional<RestoreDoubt> doubt =
+        RestoreState.of(state)
+            .filter(it -> it.compensations() != RestoreState.Compensations.NONE)
+            .map(_ -> RestoreDoubt.OTHER_KEYS);
+    var unstarted =
+        Optional.of(state.replay().map(order::inReplay).orElse(order).inheriting(doubt));
     return new RunEffect.CancelChild(new RunId(run.tenant(), child.run()), child.key(), unstarted);
   }
 

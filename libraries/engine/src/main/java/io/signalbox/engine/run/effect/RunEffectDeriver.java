@@ -18,6 +18,7 @@ import io.signalbox.engine.run.state.JobCallCaller;
 import io.signalbox.engine.run.state.JobEventApplier;
 import io.signalbox.engine.run.state.ListenEventApplier;
 import io.signalbox.engine.run.state.PlanningCalls;
+import io.signalbox.engine.run.state.RestoreState;
 import io.signalbox.engine.run.state.RunEffect;
 import io.signalbox.engine.run.state.RunStartInfo;
 import io.signalbox.engine.run.state.RunState;
@@ -206,6 +207,7 @@ public final class RunEffectDeriver {
       case RunEvent.CallDispatched dispatched when dispatched.kind() == CallKind.WORKFLOW ->
           ChildRunEffects.dispatched(run, dispatched, after);
       case RunEvent.CallDispatched dispatched when dispatched.kind() == CallKind.JOB -> Stream.of();
+      case RunEvent.CallDispatched dispatched when dispatched.standsForOriginal() -> Stream.of();
       case RunEvent.CallDispatched dispatched -> Stream.of(send(run, rules, dispatched, after));
       case RunEvent.CallProbed probed -> probe(run, rules, probed, after).stream();
       case RunEvent.EventEmitted emitted ->
@@ -262,7 +264,7 @@ public final class RunEffectDeriver {
           Stream.of();
       case RunEvent.CompensationCompleted _, RunEvent.CompensationFaulted _ -> Stream.of();
       case RunEvent.CompensationDeferred _, RunEvent.CompensationRegistered _ -> Stream.of();
-      case RunEvent.CompensationsReopened _ -> Stream.of();
+      case RunEvent.CompensationsReopened _, RunEvent.OfRestore _ -> Stream.of();
       case RunEvent.RunMigrated _, RunEvent.RunForked _ -> Stream.of();
     };
   }
@@ -288,7 +290,8 @@ public final class RunEffectDeriver {
             Optional.of(CallTracing.parent(run, after, call.id())),
             Optional.of(owner(after, call.id())),
             earlierCalls(run, call, after),
-            CallTracing.callId(after, call.id())));
+            CallTracing.callId(after, call.id()),
+            RestoreState.describe(after, call.id(), call.key())));
   }
 
   private static Optional<Perform.EarlierCalls> earlierCalls(
@@ -405,11 +408,12 @@ public final class RunEffectDeriver {
                     Optional.empty(),
                     GuardrailSelector.forCall(rules, after, execution.id(), work.target(), false),
                     false,
-                    work.sentUntil(),
+                    RestoreState.sentUntil(after, execution, work),
                     Optional.of(CallTracing.parent(run, after, event.id())),
                     Optional.of(owner(after, execution.id())),
                     Optional.empty(),
-                    Optional.empty())))
+                    Optional.empty(),
+                    RestoreState.describe(after, execution.id(), event.key()))))
         : Optional.empty();
   }
 

@@ -133,6 +133,9 @@ public final class HistoryEventMapper {
     if (event instanceof RunEvent.CompensationDeferred it) {
       data.put("key", it.work().key()).remove("work");
     }
+    if (event instanceof RunEvent.RunRestored) {
+      data.remove(List.of("run", "branches"));
+    }
     if (event instanceof RunEvent.CallLeased) {
       data.remove("arguments"); // A guardrail may have revealed values to the function alone.
     }
@@ -222,6 +225,9 @@ public final class HistoryEventMapper {
       case RunEvent.RunQueued _ -> "workflow.queued";
       case RunEvent.RunPlaced _ -> "workflow.placed";
       case RunEvent.RunAdmitted _ -> "workflow.admitted";
+      case RunEvent.RunRestored _ -> "workflow.restored";
+      case RunEvent.DoubtEnded _ -> "doubt.ended";
+      case RunEvent.RunReleased _ -> "workflow.released";
       case RunEvent.JobAsked _ -> "job.asked";
       case RunEvent.JobRecalled it when it.recordedNotice().isPresent() -> "job.noticed";
       case RunEvent.JobRecalled it -> it.recordsDelivery() ? "job.delivered" : "job.recalled";

@@ -19,6 +19,7 @@ import io.signalbox.engine.run.interpreter.call.HttpCallHandler;
 import io.signalbox.engine.run.interpreter.call.ModelCallHandler;
 import io.signalbox.engine.run.interpreter.call.RepairHandler;
 import io.signalbox.engine.run.interpreter.decision.DecisionContext;
+import io.signalbox.engine.run.interpreter.decision.RestoreRules;
 import io.signalbox.engine.run.interpreter.decision.RunCallers;
 import io.signalbox.engine.run.interpreter.decision.WorkflowErrors;
 import io.signalbox.engine.run.interpreter.task.CloudEventBuilder;
@@ -110,7 +111,8 @@ record LeafTaskHandler(
             context,
             CloudEventBuilder.build(context.run(), execution, task, variables, context.now()));
     if (!repairs().interceptsEmit(execution, event)) {
-      context.record(new RunEvent.EventEmitted(execution.id(), execution.task(), event));
+      CloudEvent emitted = new RestoreRules(context).asOriginal(execution, event);
+      context.record(new RunEvent.EventEmitted(execution.id(), execution.task(), emitted));
     }
   }
 

@@ -7,6 +7,7 @@ import io.signalbox.engine.run.interpreter.decision.DecisionContext;
 import io.signalbox.engine.run.interpreter.decision.ExpressionVariables;
 import io.signalbox.engine.run.interpreter.decision.FreezeRules;
 import io.signalbox.engine.run.interpreter.decision.PlannedRetry;
+import io.signalbox.engine.run.interpreter.decision.RestoreRules;
 import io.signalbox.engine.run.interpreter.decision.RunCallers;
 import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.engine.run.interpreter.decision.SecretBindings;
@@ -310,6 +311,7 @@ record RunControlHandler(
               .withCode(ErrorCode.RUN_ALREADY_EXISTS));
     }
     begin(start.command(), start.tag(), start.inherited());
+    new RestoreRules(context).onStarted(start.command());
     start.lost().ifPresent(lost -> suspendAfterLoss(lost));
     // A frozen run must not replace another one, so the freeze comes first.
     FreezeRules.applyFreezes(context);

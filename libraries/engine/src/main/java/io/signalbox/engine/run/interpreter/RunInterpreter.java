@@ -8,13 +8,16 @@ import io.signalbox.engine.run.interpreter.decision.DecisionContext;
 import io.signalbox.engine.run.interpreter.decision.FreezeRules;
 import io.signalbox.engine.run.interpreter.decision.JobAnswer;
 import io.signalbox.engine.run.interpreter.decision.ReplayRules;
+import io.signalbox.engine.run.interpreter.decision.RestoreRules;
 import io.signalbox.engine.run.interpreter.decision.RunBounds;
 import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.engine.run.interpreter.tool.JobLeaseHandler;
 import io.signalbox.engine.run.state.RunPhase;
 import io.signalbox.engine.run.state.RunStartInfo;
 import io.signalbox.engine.run.state.RunState;
+import io.signalbox.engine.run.state.TaskState;
 import io.signalbox.jq.Expressions;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
@@ -26,9 +29,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Decides how a run reacts to an input. It is a pure function of definition, rules, state, input
@@ -69,6 +74,16 @@ public record RunInterpreter(
       Optional<JobAnswer> jobAnswer) {
     public Decision {
       events = List.copyOf(events);
+    }
+
+    Decision followedBy(Decision next) {
+      return new Decision(
+          Stream.concat(events.stream(), next.events.stream()).toList(),
+          bytes + next.bytes,
+          next.state,
+          next.refusal,
+          next.unfinished,
+          next.jobAnswer);
     }
 
     static Decision refused(RunState unchanged, Refusal refusal) {
@@ -116,6 +131,87 @@ public record RunInterpreter(
       Instant now,
       BooleanSupplier shouldYield,
       ActionLedger actions) {
+    if (input instanceof RunInput.Resolved && isNothingToResolveYet(rules, state)) {
+      return resolveNextWrite(run, definition, rules, state, input, now, actions);
+    }
+    return decide(run, definition, rules, state, input, now, shouldYield, actions, _ -> {});
+  }
+
+  private static boolean isNothingToResolveYet(TenantRules rules, RunState state) {
+    return FreezeRules.isFrozenCopy(rules)
+        && state.phase() instanceof RunPhase.Running
+        && state.live().values().stream()
+            .noneMatch(
+                it ->
+                    it.work().sentCall() instanceof TaskState.Calling call
+                        && call.stage() == TaskState.Stage.ASKING);
+  }
+
+  /**
+   * Takes a run of a frozen copy to its next write and resolves that, if nothing has to be sent.
+   */
+  private Decision resolveNextWrite(
+      RunId run,
+      WorkflowDefinition definition,
+      TenantRules rules,
+      RunState state,
+      RunInput input,
+      Instant now,
+      ActionLedger actions) {
+    TenantRules resumed = rules.afterResume();
+    Function<ActionLedger, Optional<Decision>> attempt =
+        ledger -> {
+          var tick = new RunInput.Tick();
+          Consumer<DecisionContext> withhold = DecisionContext::withholdWrites;
+          Decision ahead =
+              decide(run, definition, resumed, state, tick, now, () -> false, ledger, withhold);
+          if (isNothingToResolveYet(rules, ahead.state())
+              || ahead.events().stream().anyMatch(RunInterpreter::needsResume)) {
+            return Optional.empty();
+          }
+          Decision last =
+              decide(
+                  run, definition, rules, ahead.state(), input, now, () -> false, ledger, _ -> {});
+          return Optional.of(
+              last.refusal().map(it -> Decision.refused(state, it)).orElse(ahead.followedBy(last)));
+        };
+    // The first attempt has a ledger of its own, so that a refusal claims no action.
+    return attempt
+        .apply(new ActionLedger(run.id(), ActionLedger.Facts.NONE))
+        .flatMap(it -> it.refusal().isPresent() ? Optional.of(it) : attempt.apply(actions))
+        .orElseGet(
+            () ->
+                Decision.refused(
+                    state,
+                    new Refusal.Conflict(
+                            "The database is a frozen copy, and this run has no write that is due and could be resolved. Run `signalbox server resume`, and resolve the write when the run has reached it.")
+                        .withCode(ErrorCode.RUN_STATE_CONFLICT)));
+  }
+
+  /**
+   * Returns whether the event sends something or gives work up, which a frozen copy must not do.
+   */
+  private static boolean needsResume(RunEvent event) {
+    return (event instanceof RunEvent.CallDispatched it && !it.standsForOriginal())
+        || event instanceof RunEvent.CallProbed
+        || event instanceof RunEvent.EventEmitted
+        || event instanceof RunEvent.ApprovalExpired
+        || event instanceof RunEvent.TaskFaulted
+        || event instanceof RunEvent.TaskCancelled
+        || event instanceof RunEvent.RunFaulted
+        || event instanceof RunEvent.RunCompleted;
+  }
+
+  private Decision decide(
+      RunId run,
+      WorkflowDefinition definition,
+      TenantRules rules,
+      RunState state,
+      RunInput input,
+      Instant now,
+      BooleanSupplier shouldYield,
+      ActionLedger actions,
+      Consumer<DecisionContext> prepare) {
     TenantRules own =
         ReplayRules.of(
             rules,
@@ -145,7 +241,9 @@ public record RunInterpreter(
         now,
         () -> {
           try {
-            return dispatch(contexts.apply(own, shouldYield), input);
+            DecisionContext context = contexts.apply(own, shouldYield);
+            prepare.accept(context);
+            return dispatch(context, input);
           } catch (StackOverflowError _) {
             // Deciding is pure, so the unfinished decision has left nothing behind.
             return onStackOverflow(contexts.apply(rules, () -> true), input);
@@ -173,6 +271,7 @@ public record RunInterpreter(
 
   private static Decision dispatch(DecisionContext context, RunInput input) {
     RunState before = context.state();
+    new RestoreRules(context).applyTo(input);
     FreezeRules.applyFreezes(context);
     RunInputRouter router = RunInputRouter.create(context);
     Optional<Refusal> refusal = router.route(input);
@@ -189,6 +288,7 @@ public record RunInterpreter(
         || (wasPaused && context.state().phase() instanceof RunPhase.Running)) {
       router.heldCalls().recorder().discardFacts(Set.of());
     }
+    router.unknownOutcomes().sendReleased();
     return advance(context, router.scheduler());
   }
 

@@ -58,9 +58,19 @@ public record ChildRunCall(
     return arguments.<ObjectNode>deepCopy().remove(List.of("run", "digest"));
   }
 
+  /** A restored run gives its child the id that the original gave it, and so the same keys. */
+  public static String childRunId(RunState state, TaskState.Calling call) {
+    return call.attempt() == 1
+        ? toRunId(RestoreState.sentKey(state, call.key()))
+        : laterRunId(call);
+  }
+
   /** A child that replaces one that cannot continue needs a new id. */
-  public static String childRunId(TaskState.Calling call) {
-    String key = call.attempt() == 1 ? call.key() : call.key() + "." + call.attempt();
+  private static String laterRunId(TaskState.Calling call) {
+    return toRunId(call.key() + "." + call.attempt());
+  }
+
+  private static String toRunId(String key) {
     return key.length() <= MAX_ID_LENGTH
         ? key
         : "run-" + JsonHashes.of(TextNode.valueOf(key)).substring(7, 47);
@@ -68,7 +78,8 @@ public record ChildRunCall(
 
   /** Returns whether an earlier attempt of the call has started its child. */
   public static boolean continuesChild(TaskState.Calling call) {
-    return read(call.arguments()).run().filter(it -> !it.equals(childRunId(call))).isPresent();
+    return call.attempt() != 1
+        && read(call.arguments()).run().filter(it -> !it.equals(laterRunId(call))).isPresent();
   }
 
   /** Returns the child run that the parent waits for. */

@@ -45,7 +45,8 @@ final class RunForkEventApplier {
                     Optional.empty(),
                     startInfo.edits(),
                     startInfo.safeguards().map(it -> it.inFork(event.value().isPresent())),
-                    Optional.empty()))
+                    Optional.empty(),
+                    Optional.of(RestoreState.ofFork(state, at))))
             .with(SagaState.EMPTY)
             .withExecutions(shift(state.live(), delay));
     RunState withInput = event.value().map(value -> withRootInput(next, value)).orElse(next);

@@ -40,6 +40,7 @@ import java.util.stream.Stream;
  * @param edits as in {@link io.signalbox.protocol.run.RunView}
  * @param safeguards present if the run started with the safe defaults
  * @param key present once the run has asked for a concurrency key
+ * @param restore present once the run was restored from a backup, or forked
  */
 public record RunStartInfo(
     WorkflowRef workflow,
@@ -62,7 +63,8 @@ public record RunStartInfo(
     Optional<List<GivenUpCall>> givenUp,
     List<String> edits,
     Optional<RunSafeguards> safeguards,
-    Optional<RunKey> key) {
+    Optional<RunKey> key,
+    Optional<RestoreState> restore) {
   private static final int MAX_EDITS = 20;
 
   public RunStartInfo {
@@ -110,6 +112,7 @@ public record RunStartInfo(
     copy.received = Optional.empty();
     copy.safeguards = Optional.empty();
     copy.key = Optional.empty();
+    copy.restore = Optional.empty();
     copy.replay = Optional.empty();
     return copy.build();
   }
@@ -157,6 +160,12 @@ public record RunStartInfo(
   RunStartInfo withKey(Optional<RunKey> place) {
     var copy = new Draft();
     copy.key = place;
+    return copy.build();
+  }
+
+  RunStartInfo withRestore(RestoreState next) {
+    var copy = new Draft();
+    copy.restore = Optional.of(next);
     return copy.build();
   }
 
@@ -264,6 +273,7 @@ public record RunStartInfo(
   private final class Draft {
     List<String> edits = RunStartInfo.this.edits;
     Optional<RunKey> key = RunStartInfo.this.key;
+    Optional<RestoreState> restore = RunStartInfo.this.restore;
     Optional<RunSafeguards> safeguards = RunStartInfo.this.safeguards;
     Optional<List<GivenUpCall>> givenUp = RunStartInfo.this.givenUp;
     Optional<List<String>> servers = RunStartInfo.this.servers;
@@ -298,7 +308,8 @@ public record RunStartInfo(
           givenUp,
           edits,
           safeguards,
-          key);
+          key,
+          restore);
     }
   }
 }

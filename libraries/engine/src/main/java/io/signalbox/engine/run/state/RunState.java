@@ -92,7 +92,7 @@ public record RunState(
     next = JobLeaseState.follow(RunSafeguards.apply(this, event, next), event, at);
     next = SagaEventApplier.followInterrupted(this, event, SentArguments.apply(this, event, next));
     next = RunKey.follow(CallApprovals.apply(this, event, next), event, at);
-    return next.advanceSeq(event.sequenceCount());
+    return RestoreState.follow(this, event, next).advanceSeq(event.sequenceCount());
   }
 
   private RunState apply(RunEvent event, Instant at) {
@@ -121,6 +121,7 @@ public record RunState(
           JobEventApplier.resetIdleTimer(
               TaskDeadlines.shift(withPhase(new RunPhase.Running()), thawed.since(), at), at);
       case RunEvent.OfKey it -> RunKey.apply(this, it, at);
+      case RunEvent.OfRestore _ -> this;
       case RunEvent.RunCancelled _ -> ended(new RunPhase.Cancelled(at));
       case RunEvent.RunFaulted faulted when saga.cause().isPresent() ->
           ended(new RunPhase.Faulted(faulted.error(), at));

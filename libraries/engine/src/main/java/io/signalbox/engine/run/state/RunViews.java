@@ -233,6 +233,7 @@ public final class RunViews {
             || state.phase() instanceof RunPhase.Frozen
             || state.phase() instanceof RunPhase.Queued
             || state.index().children() > 0
+            || RestoreState.awaitsRelease(state)
             || hasWriteInTurn(state);
     Instant later = now.plus(recheckInterval);
     return expectsInput

@@ -43,6 +43,7 @@ public final class TaskEventApplier {
             Optional.empty(),
             List.of(),
             RunSafeguards.atStart(event),
+            Optional.empty(),
             Optional.empty());
     return state.withPhase(new RunPhase.Running()).with(startInfo).put(root);
   }

@@ -158,6 +158,7 @@ class FreezeRulesTest {
             Optional.empty(),
             List.of(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     var rules =
         new TenantRules(

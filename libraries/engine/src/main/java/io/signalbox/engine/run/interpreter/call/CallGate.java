@@ -18,6 +18,7 @@ import io.signalbox.engine.run.interpreter.call.CallJudge.Judgement;
 import io.signalbox.engine.run.interpreter.call.OutgoingCall.Continuation;
 import io.signalbox.engine.run.interpreter.decision.AccountSelector;
 import io.signalbox.engine.run.interpreter.decision.DecisionContext;
+import io.signalbox.engine.run.interpreter.decision.RestoreRules;
 import io.signalbox.engine.run.interpreter.decision.ToolLookups;
 import io.signalbox.engine.run.state.AttemptHistory;
 import io.signalbox.engine.run.state.CallApprovals;
@@ -27,6 +28,7 @@ import io.signalbox.engine.run.state.JobActions;
 import io.signalbox.engine.run.state.PlanningCalls;
 import io.signalbox.engine.run.state.TaskExecution;
 import io.signalbox.engine.run.state.TaskState;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.approval.StandingGrant;
@@ -134,7 +136,29 @@ public record CallGate(
         .filter(resumes.negate())
         .filter(it -> !refusesAfterRejection(execution, it))
         .filter(it -> !recorder.holdIfBlocked(execution, it, request.continuation().isPresent()))
-        .ifPresent(it -> dispatch(execution, it, request.continuation()));
+        .ifPresent(it -> dispatchUnlessInDoubt(execution, it, request.continuation()));
+  }
+
+  /** A write that the original may have made is recorded as an attempt whose answer was lost. */
+  private void dispatchUnlessInDoubt(
+      TaskExecution execution, TaskState.Calling call, Optional<Continuation> past) {
+    var restore = new RestoreRules(context);
+    if (!restore.isUnrecorded(execution, call)) {
+      dispatch(execution, call, past);
+      return;
+    }
+    String reason = "it is not sent, because the original may have sent it before the restore";
+    var original = OutgoingCall.again(call, reason, ErrorCode.RESTORED.asField());
+    dispatch(execution, call, original.continuation());
+    var lost = (TaskState.Calling) context.state().get(execution.id()).work();
+    OnUnknownOutcome policy = restore.choosePolicy(execution, lost);
+    recorder.recordUnknown(execution, lost.key(), policy, "", ErrorCode.RESTORED);
+    if (policy == OnUnknownOutcome.PROBE) {
+      recorder.probe(execution, lost);
+    } else if (policy == OnUnknownOutcome.IDEMPOTENT) {
+      var again = OutgoingCall.again(lost, CallRecorder.HARMLESS_RESEND, Optional.empty());
+      dispatch(execution, lost, again.continuation());
+    }
   }
 
   private boolean refusesAfterRejection(TaskExecution execution, TaskState.Calling call) {

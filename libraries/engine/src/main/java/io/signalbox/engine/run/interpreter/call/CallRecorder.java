@@ -5,6 +5,7 @@ import io.signalbox.engine.run.interpreter.agent.AgentMessageBuilder;
 import io.signalbox.engine.run.interpreter.decision.AccountSelector;
 import io.signalbox.engine.run.interpreter.decision.DecisionContext;
 import io.signalbox.engine.run.interpreter.decision.FreezeRules;
+import io.signalbox.engine.run.interpreter.decision.RestoreRules;
 import io.signalbox.engine.run.interpreter.decision.ToolLookups;
 import io.signalbox.engine.run.state.CallApprovals;
 import io.signalbox.engine.run.state.CallEventApplier;
@@ -57,6 +58,8 @@ public record CallRecorder(DecisionContext context) {
    */
   public static final String EARLIER_ATTEMPT_PREFIX =
       "an earlier attempt may have taken effect; now: ";
+
+  static final String HARMLESS_RESEND = "sending again under the same key is harmless";
 
   /** The interval at which a call checks whether a budget that never resets has been raised. */
   private static final Duration DEFAULT_DELAY = Duration.ofSeconds(60);
@@ -390,9 +393,41 @@ public record CallRecorder(DecisionContext context) {
 
   /** Asks a person in the same way, and records a more specific code. */
   public void referToPerson(TaskExecution execution, String key, String reason, ErrorCode code) {
+    recordUnknown(execution, key, OnUnknownOutcome.ASK, reason, code);
+  }
+
+  /** Records an unknown outcome. That of a write in doubt names the restore too. */
+  void recordUnknown(
+      TaskExecution execution, String key, OnUnknownOutcome policy, String reason, ErrorCode code) {
+    var restore = new RestoreRules(context);
+    Optional<String> doubt =
+        CallEventApplier.currentCall(context.state(), execution.id())
+            .filter(it -> restore.findDoubt(execution, it).isPresent())
+            .filter(
+                it ->
+                    code == ErrorCode.RESTORED
+                        || policy == OnUnknownOutcome.ASK
+                        || restore.isUnrecorded(execution, it))
+            .map(it -> restore.explain(execution, it));
     context.record(
         new RunEvent.CallUnknown(
-            execution.id(), execution.task(), key, OnUnknownOutcome.ASK, reason, code.asField()));
+            execution.id(),
+            execution.task(),
+            key,
+            policy,
+            doubt.map(it -> reason.isEmpty() ? it : reason + "; " + it).orElse(reason),
+            (doubt.isPresent() ? ErrorCode.RESTORED : code).asField()));
+  }
+
+  static Duration probeLease(int attempts) {
+    return Duration.ofSeconds(Math.min(60, 5L << Math.clamp(attempts, 0, 6)));
+  }
+
+  void probe(TaskExecution execution, TaskState.Calling call) {
+    Instant until = context.now().plus(probeLease(call.attempt()));
+    context.record(
+        new RunEvent.CallProbed(
+            execution.id(), execution.task(), call.key(), call.attempt() + 1, until));
   }
 
   // Waits for the consent of an account's holder. The tool must name that account.

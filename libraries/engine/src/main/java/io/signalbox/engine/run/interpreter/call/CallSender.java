@@ -58,7 +58,9 @@ public record CallSender(
       var abilities = AgentMessageBuilder.capabilities(context.rules(), call.target());
       MemoryScopeResolver.recordingRefusal(context, sent, session, abilities)
           .ifPresent(context::record);
-    } else if (call.kind() == CallKind.PROCESS && !call.arguments().path("await").asBoolean(true)) {
+    } else if (call.kind() == CallKind.PROCESS
+        && call.stage() == TaskState.Stage.SENT
+        && !call.arguments().path("await").asBoolean(true)) {
       completer.complete(sent, sent.input());
     }
   }

@@ -86,7 +86,7 @@ public record ChildRunHandler(
                 execution.id(),
                 execution.task(),
                 input.key(),
-                ChildRunCall.childRunId(call),
+                ChildRunCall.childRunId(context.state(), call),
                 workflow.get(),
                 input.digest(),
                 input.hasAgents()));

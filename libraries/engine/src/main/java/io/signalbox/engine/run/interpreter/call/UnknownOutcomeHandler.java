@@ -2,6 +2,7 @@ package io.signalbox.engine.run.interpreter.call;
 
 import io.signalbox.engine.run.interpreter.decision.AccountSelector;
 import io.signalbox.engine.run.interpreter.decision.DecisionContext;
+import io.signalbox.engine.run.interpreter.decision.RestoreRules;
 import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.engine.run.interpreter.decision.WorkflowErrors;
 import io.signalbox.engine.run.interpreter.task.TaskCompleter;
@@ -9,6 +10,8 @@ import io.signalbox.engine.run.state.CallEventApplier;
 import io.signalbox.engine.run.state.CallSideEffects;
 import io.signalbox.engine.run.state.JobActions;
 import io.signalbox.engine.run.state.PlanningCalls;
+import io.signalbox.engine.run.state.RestoreState;
+import io.signalbox.engine.run.state.RunPhase;
 import io.signalbox.engine.run.state.TaskExecution;
 import io.signalbox.engine.run.state.TaskState;
 import io.signalbox.engine.run.state.TaskState.Stage;
@@ -27,6 +30,7 @@ import io.signalbox.protocol.tool.OnUnknownOutcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -77,22 +81,23 @@ public record UnknownOutcomeHandler(
     boolean cannotProbe =
         call.onUnknownOutcome() == OnUnknownOutcome.PROBE
             && call.tool().filter(new AccountSelector(context, execution)::hasChanged).isPresent();
+    var restore = new RestoreRules(context);
+    OnUnknownOutcome declared =
+        restore.isUnrecorded(execution, call)
+            ? restore.choosePolicy(execution, call)
+            : call.onUnknownOutcome();
     OnUnknownOutcome policy =
-        attempts < context.bounds().attempts() && !cannotProbe
-            ? call.onUnknownOutcome()
-            : OnUnknownOutcome.ASK;
-    context.record(
-        new RunEvent.CallUnknown(
-            execution.id(), execution.task(), call.key(), policy, reason, code.asField()));
+        attempts < context.bounds().attempts() && !cannotProbe ? declared : OnUnknownOutcome.ASK;
+    recorder.recordUnknown(execution, call.key(), policy, reason, code);
     switch (policy) {
       case IDEMPOTENT -> {
         if (delay.isZero()) {
-          gate.resend(execution, call, "sending again under the same key is harmless");
+          gate.resend(execution, call, CallRecorder.HARMLESS_RESEND);
         } else {
           recorder.holdUnknown(execution, call, reason, delay);
         }
       }
-      case PROBE -> probe(execution, call);
+      case PROBE -> recorder.probe(execution, call);
       case ASK -> {}
       case FAIL -> {
         var unknown = new Outcome.Unknown("the outcome is unknown: " + reason).withCode(code);
@@ -147,15 +152,19 @@ public record UnknownOutcomeHandler(
    * request could no longer be in transit.
    */
   public void onProbeAbsent(TaskExecution execution, TaskState.Calling call) {
-    Instant probedAt = call.leaseUntil().minus(probeLease(call.attempt() - 1));
-    if (call.kind() == CallKind.TOOL && call.sentUntil().filter(probedAt::isBefore).isPresent()) {
-      Duration remaining = Duration.between(context.now(), call.sentUntil().orElseThrow());
+    Instant probedAt = call.leaseUntil().minus(CallRecorder.probeLease(call.attempt() - 1));
+    Optional<Instant> sentUntil = RestoreState.sentUntil(context.state(), execution, call);
+    if (call.kind() == CallKind.TOOL && sentUntil.filter(probedAt::isBefore).isPresent()) {
+      Duration remaining = Duration.between(context.now(), sentUntil.orElseThrow());
       recorder.holdUnknown(
           execution,
           call,
           "the probe found nothing yet, but the request may still be in transit",
           remaining.isPositive() ? remaining : Duration.ofMillis(1));
     } else {
+      if (call.kind() == CallKind.TOOL) {
+        new RestoreRules(context).onAbsent(execution, call);
+      }
       gate.resend(execution, call, "the probe found no trace of it");
     }
   }
@@ -168,8 +177,12 @@ public record UnknownOutcomeHandler(
     if (held.doubts() == 0) {
       return false;
     }
+    if (new RestoreRules(context).isUnrecorded(execution, CallEventApplier.asCalling(held))) {
+      applyPolicy(execution, CallEventApplier.asCalling(held), held.why());
+      return true;
+    }
     switch (held.onUnknownOutcome()) {
-      case PROBE -> probe(execution, CallEventApplier.asCalling(held));
+      case PROBE -> recorder.probe(execution, CallEventApplier.asCalling(held));
       case ASK -> recorder.referToPerson(execution, held.key(), held.why());
       case IDEMPOTENT, FAIL -> {
         return false;
@@ -178,15 +191,29 @@ public record UnknownOutcomeHandler(
     return true;
   }
 
-  private static Duration probeLease(int attempts) {
-    return Duration.ofSeconds(Math.min(60, 5L << Math.clamp(attempts, 0, 6)));
-  }
-
-  private void probe(TaskExecution execution, TaskState.Calling call) {
-    Instant until = context.now().plus(probeLease(call.attempt()));
-    context.record(
-        new RunEvent.CallProbed(
-            execution.id(), execution.task(), call.key(), call.attempt() + 1, until));
+  /** Sends the writes that have waited only because of a restore, once the copy is released. */
+  public void sendReleased() {
+    Optional<RestoreState> restore =
+        RestoreState.of(context.state()).filter(it -> it.stage() == RestoreState.Stage.RELEASED);
+    for (var due : new TreeMap<>(restore.map(RestoreState::doubted).orElse(Map.of())).entrySet()) {
+      TaskExecution execution = context.state().live().get(due.getKey());
+      if (context.isBatchFull() || !(context.state().phase() instanceof RunPhase.Running)) {
+        return;
+      }
+      if (execution == null || !(execution.work() instanceof TaskState.Calling call)) {
+        continue;
+      }
+      String reason = "an operator has released the copy of the database";
+      if (due.getValue()) {
+        String by = RestoreRules.RELEASE_ACTOR;
+        context.record(
+            new RunEvent.CallResolved(
+                execution.id(), execution.task(), call.key(), "retry", by, reason));
+        gate.resend(execution, call, reason);
+      } else {
+        applyPolicy(execution, call, reason);
+      }
+    }
   }
 
   public void onRecovered(Set<String> inFlight) {
@@ -272,6 +299,9 @@ public record UnknownOutcomeHandler(
       new AbandonedCallHandler(context).settle(execution, outcome.orElseThrow(), "person");
       return Optional.empty();
     }
+    if (outcome.isEmpty()) {
+      new RestoreRules(context).onAbsent(execution, call);
+    }
     outcome.ifPresentOrElse(
         result -> settler.settle(execution, call, result, "person"),
         () -> gate.resend(execution, call, "a person resolved it with a retry"));
@@ -287,7 +317,7 @@ public record UnknownOutcomeHandler(
   private SortedMap<String, TaskExecution> awaitingResolution(String task) {
     SortedMap<String, TaskExecution> asked = new TreeMap<>();
     for (TaskExecution execution : context.state().live().values()) {
-      if (execution.task().equals(task)
+      if ((task.isEmpty() || execution.task().equals(task))
           && execution.work().sentCall() instanceof TaskState.Calling calling
           && calling.stage() == Stage.ASKING) {
         asked.put(calling.key(), execution);

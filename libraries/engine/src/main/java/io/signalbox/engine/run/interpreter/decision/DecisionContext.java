@@ -57,6 +57,7 @@ public final class DecisionContext {
   private RunState state;
   private Optional<RunState> unpaused = Optional.empty();
   private long bytes;
+  private boolean withholdsWrites;
   private Optional<JobAnswer> jobAnswer = Optional.empty();
 
   public DecisionContext(
@@ -118,6 +119,15 @@ public final class DecisionContext {
   void pause(Freeze freeze) {
     unpaused = Optional.of(journalledState());
     state = state.pausedBy(freeze);
+  }
+
+  /** Makes every write in doubt wait for a person, whatever its policy. */
+  public void withholdWrites() {
+    withholdsWrites = true;
+  }
+
+  boolean withholdsWrites() {
+    return withholdsWrites;
   }
 
   /** Returns the state that the events alone produce, which a {@link #pause} does not change. */

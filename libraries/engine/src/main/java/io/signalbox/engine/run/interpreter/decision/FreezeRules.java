@@ -3,6 +3,7 @@ package io.signalbox.engine.run.interpreter.decision;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.engine.policy.delegation.AdoptionRules;
 import io.signalbox.engine.policy.tenant.TenantRules;
+import io.signalbox.engine.run.state.RestoreState;
 import io.signalbox.engine.run.state.RunPhase;
 import io.signalbox.engine.run.state.RunStartInfo;
 import io.signalbox.engine.run.state.RunState;
@@ -50,6 +51,11 @@ public final class FreezeRules {
     return findCopyFreeze(rules).map(state::pausedBy).orElse(state);
   }
 
+  /** Returns whether the database is a copy that was neither resumed nor released. */
+  public static boolean isFrozenCopy(TenantRules rules) {
+    return findCopyFreeze(rules).isPresent();
+  }
+
   private static Optional<Freeze> findCopyFreeze(TenantRules rules) {
     return rules.limits().freezes().stream().filter(Freeze::isOfCopy).findFirst();
   }
@@ -59,6 +65,7 @@ public final class FreezeRules {
     RunStartInfo run = context.state().startInfo();
     String workflow = run.workflow().namespace() + "/" + run.workflow().name();
     return findFreeze(context.rules(), run)
+        .or(() -> findUpgradeHold(context, workflow))
         .or(
             () ->
                 findAdoptionReason(context, run)
@@ -71,6 +78,16 @@ public final class FreezeRules {
                                 it,
                                 "system:catalog",
                                 context.now())));
+  }
+
+  private static Optional<Freeze> findUpgradeHold(DecisionContext context, String workflow) {
+    if (!new RestoreRules(context).awaitsUpgrade()) {
+      return Optional.empty();
+    }
+    String reason =
+        "A run from before the restore needs format level 13. Run `signalbox server upgrade finalize`";
+    return Optional.of(
+        new Freeze("restore", Freeze.WORKFLOW, workflow, reason, "system:database", context.now()));
   }
 
   private static Optional<String> findAdoptionReason(DecisionContext context, RunStartInfo run) {
@@ -169,6 +186,7 @@ public final class FreezeRules {
   /** Returns whether some part of the run waits for a freeze to end. */
   public static boolean waitsForThaw(TenantRules rules, RunState state) {
     return state.phase() instanceof RunPhase.Frozen
+        || RestoreState.awaitsRelease(state)
         || (!rules.limits().freezes().isEmpty()
             && state.live().values().stream()
                 .anyMatch(execution -> waitsForThaw(rules, state, execution)));

@@ -1,0 +1,253 @@
+package io.signalbox.engine.run.interpreter.decision;
+
+import io.signalbox.engine.run.state.CallSideEffects;
+import io.signalbox.engine.run.state.RestoreState;
+import io.signalbox.engine.run.state.RunStartInfo;
+import io.signalbox.engine.run.state.RunState;
+import io.signalbox.engine.run.state.RunViews;
+import io.signalbox.engine.run.state.TaskExecution;
+import io.signalbox.engine.run.state.TaskState;
+import io.signalbox.protocol.agent.ClientTool;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RestoreDoubt;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.StartRun;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Applies a restore of the database to a run. The original may have gone on after the backup, so
+ * each write of an earlier run has an unknown outcome, until one is known not to have happened or
+ * the copy is released.
+ */
+public record RestoreRules(DecisionContext context) {
+  /** The actor that sends the waiting writes once the copy is released. */
+  public static final String RELEASE_ACTOR = "system:release";
+
+  private static final int FORMAT_LEVEL = 13;
+  private static final String POLICY_POINTER = "/metadata/signalbox/onUnknownOutcome";
+
+  /** Records that the run has been restored or released, before it handles an input. */
+  public void applyTo(RunInput input) {
+    RunState state = context.state();
+    boolean isRetry = input instanceof RunInput.Control it && it.verb() == RunCommand.Verb.RETRY;
+    if (state.begun().isEmpty()
+        || input instanceof RunInput.Forked
+        || (RunViews.status(state).ended() && !isRetry)) {
+      return;
+    }
+    boolean isInDoubt =
+        RestoreState.of(state).filter(it -> it.stage() == RestoreState.Stage.IN_DOUBT).isPresent();
+    if (foundAt().isPresent()) {
+      if (predatesRestore() && !isIdleOnFrozenCopy(input)) {
+        recordRestore(RestoreDoubt.SAME_KEYS);
+      }
+    } else if (input instanceof RunInput.Control it
+        && it.unstarted().flatMap(StartRun::doubt).isPresent()) {
+      // The parent holds its compensations, so those that its cancellation causes must wait too.
+      if (!isInDoubt) {
+        recordRestore(RestoreDoubt.OTHER_KEYS);
+      }
+    } else if (isInDoubt) {
+      context.record(new RunEvent.RunReleased(mayEndEarly()));
+    }
+  }
+
+  /** Puts a new run in doubt if the original may have started it too. */
+  public void onStarted(StartRun order) {
+    order
+        .doubt()
+        .filter(it -> foundAt().isPresent() || it == RestoreDoubt.COMPENSATION)
+        .ifPresent(this::recordRestore);
+  }
+
+  /** Returns whether the run must stand still, because it cannot record its doubt yet. */
+  boolean awaitsUpgrade() {
+    return !context.atLeast(FORMAT_LEVEL) && predatesRestore();
+  }
+
+  private Optional<Instant> foundAt() {
+    return context.rules().restoredAt().map(it -> it.truncatedTo(ChronoUnit.MILLIS));
+  }
+
+  private boolean predatesRestore() {
+    RunStartInfo run = context.state().startInfo();
+    Instant checkedAt = run.restore().map(RestoreState::foundAt).orElse(run.at());
+    return foundAt().filter(checkedAt::isBefore).isPresent();
+  }
+
+  /** A frozen copy leaves a run's journal alone until there is something to remember. */
+  private boolean isIdleOnFrozenCopy(RunInput input) {
+    return FreezeRules.isFrozenCopy(context.rules())
+        && (input instanceof RunInput.Tick || input instanceof RunInput.Recovered)
+        && !mayEndEarly()
+        && context.state().live().values().stream()
+            .noneMatch(it -> it.work() instanceof TaskState.Calling call && !call.kind().durable());
+  }
+
+  private void recordRestore(RestoreDoubt doubt) {
+    if (context.atLeast(FORMAT_LEVEL) && !context.isReplay()) {
+      List<String> branches =
+          context.definition().steps().values().stream()
+              .filter(RestoreRules::dependsOnData)
+              .map(WorkflowStep::pointer)
+              .sorted()
+              .toList();
+      Instant at = foundAt().orElse(context.now());
+      context.record(new RunEvent.RunRestored(context.run().id(), at, doubt, branches));
+    }
+  }
+
+  private static boolean dependsOnData(WorkflowStep step) {
+    return step.when().isPresent()
+        || step.task() instanceof WorkflowTask.Switch
+        || step.task() instanceof WorkflowTask.For;
+  }
+
+  /** Returns whether the run compensates, or may do so for a reason that it already has. */
+  private boolean mayEndEarly() {
+    RunState state = context.state();
+    return state.saga().cause().isPresent()
+        || !state.saga().unfinished().isEmpty()
+        || RestoreState.of(state)
+            .filter(it -> it.compensations() == RestoreState.Compensations.WHOLE_RUN)
+            .isPresent()
+        || state.live().values().stream().anyMatch(this::mayEndEarly);
+  }
+
+  private boolean mayEndEarly(TaskExecution execution) {
+    return hasPassed(execution.deadline())
+        || switch (execution.work()) {
+          case TaskState.Undoing _, TaskState.Undo _ -> true;
+          case TaskState.Trying it -> hasPassed(it.until()) || it.handling().isPresent();
+          case TaskState.Approving it ->
+              it.approval().status().equals("open")
+                  ? hasPassed(it.approval().expires())
+                  : !it.approval().status().equals("approved");
+          case TaskState.Returned it -> !(it.outcome() instanceof Outcome.Succeeded);
+          case TaskState.Held it -> hasPassed(it.until());
+          // The child may have timed out or been cancelled, and reports that after the release.
+          case TaskState.Calling it -> it.kind() == CallKind.WORKFLOW;
+          default -> false; // No other state can hold a failure.
+        };
+  }
+
+  private boolean hasPassed(Optional<Instant> time) {
+    return time.filter(it -> !it.isAfter(context.now())).isPresent();
+  }
+
+  /** Returns the doubt about a call that changes something outside the restored database. */
+  public Optional<RestoreDoubt> findDoubt(TaskExecution execution, TaskState.Calling call) {
+    return RestoreState.findDoubt(context.state(), execution, call.key())
+        .filter(_ -> CallSideEffects.writes(call))
+        .filter(_ -> call.tool().filter(InternalTools::isInternal).isEmpty())
+        .filter(_ -> call.tool().filter(it -> it.kind().equals(ClientTool.ANSWER_KIND)).isEmpty());
+  }
+
+  /** Returns whether the original may have made this write, and the run has not recorded that. */
+  public boolean isUnrecorded(TaskExecution execution, TaskState.Calling call) {
+    return findDoubt(execution, call).isPresent()
+        && !RestoreState.of(context.state()).orElseThrow().doubted().containsKey(execution.id());
+  }
+
+  /** Returns the policy that settles a write in doubt. */
+  public OnUnknownOutcome choosePolicy(TaskExecution execution, TaskState.Calling call) {
+    RestoreDoubt doubt = findDoubt(execution, call).orElseThrow();
+    if (doubt == RestoreDoubt.COMPENSATION || context.withholdsWrites()) {
+      return OnUnknownOutcome.ASK;
+    }
+    // The probe of an OpenAPI operation needs no key. It only finds out whether it is a read.
+    if (call.kind() == CallKind.OPENAPI && call.onUnknownOutcome() == OnUnknownOutcome.PROBE) {
+      return OnUnknownOutcome.PROBE;
+    }
+    // A PUT or a DELETE could undo a later change, so only a declared policy sends it again.
+    boolean isDeclared =
+        call.kind() == CallKind.TOOL
+            || context.step(execution.task()).source().at(POLICY_POINTER).isTextual();
+    return doubt == RestoreDoubt.SAME_KEYS
+            && isDeclared
+            && call.onUnknownOutcome() != OnUnknownOutcome.FAIL
+        ? call.onUnknownOutcome()
+        : OnUnknownOutcome.ASK;
+  }
+
+  /** Returns the reason for the unknown outcome of a write in doubt. */
+  public String explain(TaskExecution execution, TaskState.Calling call) {
+    String key = RestoreState.sentKey(context.state(), call.key());
+    return "the database was restored, and "
+        + switch (findDoubt(execution, call).orElseThrow()) {
+          case SAME_KEYS ->
+              "the original may have made this call after the backup, with the idempotency key "
+                  + key;
+          case OTHER_KEYS ->
+              "the original may have made this call after the backup. Its idempotency key may differ from "
+                  + key
+                  + ", so look for the call by its arguments";
+          case COMPENSATION ->
+              "the original may have completed this run or made this compensation after the backup. Resolve it with retry to send it, with succeeded if it has happened, or with failed to skip it";
+        };
+  }
+
+  /**
+   * Ends the doubt about a write that is known not to have happened, and about the tasks that the
+   * original could only have reached through it.
+   */
+  public void onAbsent(TaskExecution execution, TaskState.Calling call) {
+    Optional<RestoreDoubt> doubt = findDoubt(execution, call);
+    if (doubt.isEmpty()) {
+      return;
+    }
+    List<Long> within = new ArrayList<>();
+    boolean isWhole = doubt.get() != RestoreDoubt.COMPENSATION;
+    Stream<TaskExecution> enclosing = context.state().lineage(execution).skip(1);
+    for (TaskExecution at : isWhole ? enclosing.toList() : List.<TaskExecution>of()) {
+      if (!(at.work() instanceof TaskState.Forking || at.work() instanceof TaskState.Mapping)) {
+        within.add(at.id());
+      }
+      isWhole &=
+          !(at.work() instanceof TaskState.Forking || at.work() instanceof TaskState.Mapping);
+      if (mayEndWithout(at)) {
+        isWhole = false;
+        break;
+      }
+    }
+    context.record(new RunEvent.DoubtEnded(execution.id(), execution.task(), within, isWhole));
+  }
+
+  /** Returns whether the task can complete although one of its writes has not happened. */
+  private boolean mayEndWithout(TaskExecution execution) {
+    return switch (execution.work()) {
+      case TaskState.Forking _ ->
+          context.step(execution.task()).task() instanceof WorkflowTask.Fork it && it.compete();
+      case TaskState.Trying _, TaskState.Mapping _, TaskState.Calling _ -> true;
+      default -> false; // Every other task goes through its subtasks in order.
+    };
+  }
+
+  /** Gives an emitted event the ID that it had in the original, and passes the doubt on. */
+  public CloudEvent asOriginal(TaskExecution execution, CloudEvent event) {
+    String key = context.keyOf(execution);
+    if (RestoreState.of(context.state()).isEmpty()) {
+      return event;
+    }
+    Map<String, String> extensions = new HashMap<>(event.extensions());
+    RestoreState.findDoubt(context.state(), execution, key)
+        .ifPresent(_ -> extensions.put(RestoreDoubt.EVENT_ATTRIBUTE, "true"));
+    return event.with(
+        event.id().equals(key) ? RestoreState.sentKey(context.state(), key) : event.id(),
+        extensions);
+  }
+}

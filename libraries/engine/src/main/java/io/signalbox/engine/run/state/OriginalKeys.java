@@ -1,0 +1,186 @@
+package io.signalbox.engine.run.state;
+
+import com.google.common.primitives.Longs;
+import io.signalbox.protocol.agent.ClientTool;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.run.CallTimeline;
+import io.signalbox.protocol.run.RestoreDoubt;
+import io.signalbox.protocol.run.RunEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the idempotency keys that the original of a restored run has used. A key counts the run's
+ * events, so the events that a restore adds are left out. That gives the original's key as long as
+ * the run has only one course, which it has through a sequence of calls, timers and single votes.
+ * All methods are pure.
+ *
+ * @param run the run whose keys these are
+ * @param shifts in ascending order
+ * @param knownBefore the first history number whose key may differ from the original's
+ * @param branches the tasks whose course depends on data
+ * @param hasNewData whether the run has data that the original may not have had
+ */
+public record OriginalKeys(
+    String run, List<Shift> shifts, long knownBefore, Set<String> branches, boolean hasNewData) {
+  /** Beyond this number, all events count again, and the keys are no longer known. */
+  private static final int MAX_SHIFTS = 1_000;
+
+  /** The keys from this history number on leave out so many events. */
+  public record Shift(long from, long by) {}
+
+  public OriginalKeys {
+    shifts = List.copyOf(shifts);
+    branches = Set.copyOf(branches);
+  }
+
+  /** Begins with the state of the backup. The keys that an earlier copy has sent stay the same. */
+  static OriginalKeys of(
+      RunState state, RunEvent.RunRestored event, Optional<OriginalKeys> earlier) {
+    Optional<OriginalKeys> own = earlier.filter(it -> it.run.equals(event.run()));
+    long knownBefore =
+        event.doubt() != RestoreDoubt.SAME_KEYS
+            ? 0
+            : hasOneCourse(state) ? Long.MAX_VALUE : state.nextSeq();
+    return new OriginalKeys(
+        event.run(),
+        own.map(OriginalKeys::shifts).orElse(List.of()),
+        Math.min(knownBefore, own.map(OriginalKeys::knownBefore).orElse(Long.MAX_VALUE)),
+        Set.copyOf(event.branches()),
+        own.filter(OriginalKeys::hasNewData).isPresent());
+  }
+
+  private static boolean hasOneCourse(RunState state) {
+    return state.phase() instanceof RunPhase.Running
+        && state.live().values().stream()
+            .map(TaskExecution::work)
+            .allMatch(
+                work ->
+                    switch (work) {
+                      case TaskState.Calling it -> it.doubts() == 0 && isSingleStep(it.kind());
+                      case TaskState.Consuming it -> it.seen().isEmpty();
+                      case TaskState.Fresh _, TaskState.Sequence _, TaskState.Loop _ -> true;
+                      case TaskState.Waiting _, TaskState.Approving _, TaskState.Listening _ ->
+                          true;
+                      case TaskState.Extending _, TaskState.Emitting _, TaskState.Returned _ ->
+                          true;
+                      case TaskState.Forking _, TaskState.Mapping _, TaskState.Item _ -> false;
+                      case TaskState.Trying _, TaskState.Held _, TaskState.Leaving _ -> false;
+                      case TaskState.Undoing _, TaskState.Undo _ -> false;
+                    });
+  }
+
+  private static boolean isSingleStep(CallKind kind) {
+    return kind != CallKind.AGENT && kind != CallKind.JOB;
+  }
+
+  /** Returns the key under which a call is sent. */
+  String translate(String key) {
+    return numberOf(key).map(it -> run + "-" + (it - shiftAt(it))).orElse(key);
+  }
+
+  /** Returns whether the original has sent this call, if at all, under the translated key. */
+  boolean isKnown(String key) {
+    return numberOf(key).filter(it -> it < knownBefore).isPresent();
+  }
+
+  private Optional<Long> numberOf(String key) {
+    return key.startsWith(run + "-")
+        ? Optional.ofNullable(Longs.tryParse(key.substring(run.length() + 1)))
+        : Optional.empty();
+  }
+
+  private long shiftAt(long number) {
+    return shifts.reversed().stream()
+        .filter(it -> it.from() <= number)
+        .findFirst()
+        .map(Shift::by)
+        .orElse(0L);
+  }
+
+  /** Returns the keys after an event, which has led from one state to the other. */
+  OriginalKeys after(RunState before, RunEvent event, RunState after) {
+    long seq = before.nextSeq();
+    if (isAdded(before, event) && shifts.size() < MAX_SHIFTS && !isJob(before)) {
+      List<Shift> next = new ArrayList<>(shifts);
+      next.removeIf(it -> it.from() == seq); // No task has begun since the previous event.
+      next.add(new Shift(seq + 1, shiftAt(seq) + 1));
+      return new OriginalKeys(run, next, knownBefore, branches, hasNewData);
+    }
+    boolean isKnown = !isAdded(before, event) && isPredictable(event, after);
+    return new OriginalKeys(
+        run,
+        shifts,
+        isKnown ? knownBefore : Math.min(knownBefore, seq),
+        branches,
+        hasNewData || bringsData(before, event));
+  }
+
+  /** A job hands its keys to the caller's functions, and the caller's requests decide them. */
+  private static boolean isJob(RunState state) {
+    return state.startInfo().isBuiltIn(JobRequest.JOB);
+  }
+
+  /** The original is taken to have had one dispatch and one answer for each call. */
+  private static boolean isAdded(RunState before, RunEvent event) {
+    return switch (event) {
+      case RunEvent.OfRestore _ -> true;
+      case RunEvent.CallDispatched _,
+          RunEvent.CallUnknown _,
+          RunEvent.CallProbed _,
+          RunEvent.CallResolved _,
+          RunEvent.CallHeld _,
+          RunEvent.CallJudged _,
+          RunEvent.GrantUsed _ ->
+          CallTimeline.callId(event)
+              .flatMap(id -> CallEventApplier.currentCall(before, id))
+              .filter(it -> it.attempt() > 0 && !it.kind().durable())
+              .filter(it -> it.tool().filter(ClientTool::runsInClient).isEmpty())
+              .isPresent();
+      default -> false;
+    };
+  }
+
+  /**
+   * Returns whether an original that went on has had this event too. Unlisted events may differ.
+   */
+  private boolean isPredictable(RunEvent event, RunState after) {
+    return switch (event) {
+      case RunEvent.TaskStarted it ->
+          switch (it.shape()) {
+            case LEAF, SEQUENCE, LOOP -> !mayBranch(it.task());
+            case FORK, TRY, MAP, COLLECT, COMPENSATE -> false;
+          };
+      case RunEvent.TaskSkipped it -> !mayBranch(it.task());
+      case RunEvent.IterationStarted it -> !mayBranch(it.task());
+      case RunEvent.TaskCompleted it -> !mayBranch(it.task());
+      case RunEvent.CallDispatched it -> isSingleStep(it.kind());
+      case RunEvent.ApprovalRequested it -> it.keptVoters().isEmpty();
+      case RunEvent.ApprovalDecided it ->
+          it.settled() && it.vote().decision().equals("approve") && it.arguments().isEmpty();
+      case RunEvent.EventReceived it ->
+          !(after.get(it.id()).work() instanceof TaskState.Consuming work) || work.closed();
+      case RunEvent.CallSettled _, RunEvent.CallJudged _, RunEvent.ChildPinned _ -> true;
+      case RunEvent.WaitStarted _, RunEvent.ListenStarted _, RunEvent.EventEmitted _ -> true;
+      case RunEvent.TaskEntered _, RunEvent.TaskReturned _, RunEvent.RunLabelled _ -> true;
+      case RunEvent.TaskExtended _, RunEvent.ExtensionStarted _ -> !hasNewData;
+      default -> false;
+    };
+  }
+
+  private boolean mayBranch(String task) {
+    return hasNewData && branches.contains(task);
+  }
+
+  /** Only the answer to a repeated write is the one that the original got. */
+  private static boolean bringsData(RunState before, RunEvent event) {
+    return event instanceof RunEvent.EventReceived
+        || (event instanceof RunEvent.CallSettled it
+            && CallEventApplier.currentCall(before, it.id())
+                .filter(call -> !CallSideEffects.writes(call) || !it.settledBy().equals("answer"))
+                .isPresent());
+  }
+}
