@@ -35,8 +35,8 @@ export default function UnresolvedPage() {
             },
             { name: 'Tool', wraps: true, show: ({ target }) => target },
             { name: 'Arguments', wraps: true, show: (call) => <code>{JSON.stringify(call.arguments)}</code> },
-            { name: 'Idempotency key', wraps: true, show: ({ call }) => <code>{call}</code> },
-            { name: 'Cause', show: ({ code }) => code.replaceAll('_', ' ') },
+            { name: 'Idempotency key', wraps: true, show: ({ idempotencyKey }) => <code>{idempotencyKey}</code> },
+            { name: 'Reason', wraps: true, show: ({ reason, code }) => reason ?? code.replaceAll('_', ' ') },
           ]}
         />
       </Card>

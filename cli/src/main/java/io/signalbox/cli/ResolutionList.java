@@ -15,7 +15,7 @@ import java.util.Set;
 final class ResolutionList {
   private static final List<String> OUTCOMES = List.of("succeeded", "failed", "retry");
 
-  /** A line of the form {@code KEY_OR_RUN OUTCOME [RESULT]}. */
+  /** A line of the form {@code NAME OUTCOME [RESULT]}, which names an idempotency key or a run. */
   record Line(String name, String outcome, Optional<JsonNode> result) {}
 
   /** A line and its call, or else the reason why it has none. */
@@ -73,7 +73,7 @@ final class ResolutionList {
       if (binding instanceof Binding.Bound it && !keys.add(it.call().path("call").asText())) {
         throw CliException.local(
             "Two lines name the call %s, so nothing was resolved."
-                .formatted(it.call().path("call").asText()),
+                .formatted(it.call().path("idempotencyKey").asText()),
             "Remove one of them.");
       }
     }
@@ -81,7 +81,7 @@ final class ResolutionList {
   }
 
   private static Binding bind(Line line, List<JsonNode> waiting) {
-    List<JsonNode> byKey = find(waiting, "call", line.name());
+    List<JsonNode> byKey = find(waiting, "idempotencyKey", line.name());
     List<JsonNode> byRun = find(waiting, "run", line.name());
     if (byKey.isEmpty() && byRun.isEmpty()) {
       return new Binding.Skipped(line, "No such call waits.");
@@ -91,7 +91,7 @@ final class ResolutionList {
     }
     JsonNode call = byKey.isEmpty() ? byRun.getFirst() : byKey.getFirst();
     List<String> resolved = call.path("resolvedCalls").valueStream().map(JsonNode::asText).toList();
-    if (resolved.contains(line.name())) {
+    if (resolved.contains(call.path("call").asText())) {
       return new Binding.Skipped(line, "The call was retried before. Resolve it singly.");
     }
     return byKey.isEmpty() && !resolved.isEmpty()

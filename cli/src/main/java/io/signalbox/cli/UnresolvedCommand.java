@@ -14,15 +14,13 @@ final class UnresolvedCommand extends ServerCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {
     List<JsonNode> calls = client.getAll(PATH);
-    TextTable table = new TextTable("KEY", "RUN", "CAUSE", "TOOL", "ARGUMENTS");
-    for (JsonNode it : calls) {
-      table.row(
-          it.path("call").asText(),
-          it.path("run").asText(),
-          it.path("code").asText(),
-          it.path("target").asText(),
-          it.path("arguments").toString());
+    if (isJsonOutput() || calls.isEmpty()) {
+      return printItems(calls, "No call waits to be resolved.");
     }
-    return printItems(calls, "No call waits to be resolved.", table);
+    for (JsonNode it : calls) {
+      out.printFields(it, "{idempotencyKey}  run {run}  {target} %s", it.path("arguments"));
+      out.println("  ", AnsiStyle.DIM.apply(it.path("reason").asText(it.path("code").asText())));
+    }
+    return 0;
   }
 }

@@ -31,6 +31,12 @@ class ResolutionListTest {
   }
 
   @Test
+  void aLineNamesTheKeyThatTheOtherSystemHasSeen() throws Exception {
+    JsonNode shifted = call("a", "a-9").put("idempotencyKey", "a-7");
+    assertThat(bind("a-7 retry\na-9 retry", shifted)).containsExactly("a-9 retry", "skipped");
+  }
+
+  @Test
   void aRunWithSeveralWaitingCallsNeedsAKey() throws Exception {
     assertThat(bind("a retry\na-2 retry", call("a", "a-1"), call("a", "a-2")))
         .containsExactly("skipped", "a-2 retry");
@@ -54,8 +60,8 @@ class ResolutionListTest {
     return JsonText.fill(request, "{call} {outcome} %s", request.path("result")).strip();
   }
 
-  private static JsonNode call(String run, String key, String... resolved) {
-    ObjectNode call = CliJson.object().put("run", run).put("call", key);
+  private static ObjectNode call(String run, String key, String... resolved) {
+    ObjectNode call = CliJson.object().put("run", run).put("call", key).put("idempotencyKey", key);
     Stream.of(resolved).forEach(call.putArray("resolvedCalls")::add);
     return call;
   }

@@ -6549,14 +6549,16 @@ components:
         body: {description: The payload that was not delivered.}
     UnknownOutcome:
       type: object
-      required: [run, task, call, code, resolvedCalls]
+      required: [run, task, call, idempotencyKey, code, resolvedCalls]
       properties:
         run: {type: string}
         task: {type: string}
-        call: {type: string, description: "The call's idempotency key, which also names it in a resolution."}
+        call: {type: string, description: Names the call in a resolution.}
+        idempotencyKey: {type: string, description: The key under which the other system may know the call.}
         code: {type: string, description: "The error code that says why the outcome is unknown, such as `restored`."}
         resolvedCalls: {type: array, items: {type: string}, description: The keys of the run's calls that a person has resolved before.}
         target: {type: string, description: The tool or the address. It is absent if the caller may not read the run.}
+        reason: {type: string, description: Explains the unknown outcome. It is absent if the caller may not read the run.}
         arguments: {description: They are absent if the caller may not read the run.}
     AffectedRun:
       type: object

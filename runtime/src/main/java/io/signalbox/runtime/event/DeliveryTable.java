@@ -1,4 +1,5 @@
 package io.signalbox.runtime.event;
+import io.signalbox.protocol.run.RestoreDoubt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
@@ -233,30 +234,48 @@ final class DeliveryTable {
   }
 
   /**
-   * Returns whether one of the events that start a run was published before this time, or by a run
-   * that began before it. An event that has left the inbox is dated by its own attribute.
+   * Returns the doubt about a start if one of its events was published before this time, or by a
+   * run that is in doubt. An event that has left the inbox is dated by its own attribute.
    */
-  static boolean hasEventBefore(Connection connection, EventDelivery start, Instant time)
+  static Optional<RestoreDoubt> findDoubt(Connection connection, EventDelivery start, Instant time)
       throws SQLException {
     String sql =
         """
-        select from unnest(?, ?, ?) as e (source, id, time)
+        select least(coalesce(i.received_at, cast(e.time as timestamptz)), d.published_at) < ? as is_stored,
+          coalesce(r.started_at < ?, false) as is_of_earlier_run
+        from unnest(?, ?, ?) as e (source, id, time)
           left join inbox i on (i.tenant, i.source, i.id) = (?, e.source, e.id)
           left join run_view r on (r.tenant, r.id) = (i.tenant, i.emitted_by)
           left join delivery d on (d.tenant, d.run, d.target, d.source, d.event_id) = (i.tenant, ?, ?, i.source, i.id)
-        where least(coalesce(i.received_at, cast(e.time as timestamptz)), r.started_at, d.published_at) < ?
         """;
     List<JsonNode> events = start.input().orElseThrow().valueStream().toList();
-    return Sql.exists(
+    record Origin(boolean isStored, boolean isOfEarlierRun) {}
+    List<Origin> origins = Sql.query(
         connection,
         sql,
+        row -> new Origin(row.getBoolean("is_stored"), row.getBoolean("is_of_earlier_run")),
+        time,
+        time,
         Sql.column(events, it -> it.path("source").asText()),
         Sql.column(events, it -> it.path("id").asText()),
         Sql.column(events, it -> it.path("time").asText()),
         start.run().tenant(),
         start.run().id(),
-        start.target(),
-        time);
+        start.target());
+    // The last event names the run, so the original had the same keys only if it had every event.
+    if (origins.stream().allMatch(Origin::isStored)) {
+      return Optional.of(RestoreDoubt.SAME_KEYS);
+    }
+    boolean isInDoubt =
+        origins.stream().anyMatch(it -> it.isStored() || it.isOfEarlierRun())
+            || events.stream().anyMatch(it -> it.has(RestoreDoubt.EVENT_ATTRIBUTE));
+    return Optional.of(RestoreDoubt.OTHER_KEYS).filter(_ -> isInDoubt);
+  }
+
+  /** Keeps a start that has to wait from becoming a dead letter. */
+  static void resetAttempts(Connection connection, RunId run) throws SQLException {
+    String sql = "update delivery set attempts = 0 where tenant = ? and run = ? and kind = 'start'";
+    Sql.update(connection, sql, run.tenant(), run.id());
   }
 
   /** Forgets the triggers of runs whose first events have all expired. */

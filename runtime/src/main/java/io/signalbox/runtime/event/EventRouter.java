@@ -1,4 +1,5 @@
 package io.signalbox.runtime.event;
+import io.signalbox.protocol.cluster.FormatLevel;
 
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
@@ -459,6 +460,7 @@ public final class EventRouter {
     private final ActorContext<Object> context;
     private final EventStore tables;
     private final CopyFreeze copy;
+    private final FormatLevel level;
     private final DefinitionCache definitions;
     private final BlobStore blobs;
     private final EventSettings settings;
@@ -475,6 +477,7 @@ public final class EventRouter {
         EventSettings settings) {
       this.context = context;
       this.tables = tables;
+      this.level = FormatLevel.of(context.getSystem());
       this.copy = CopyFreeze.of(context.getSystem());
       this.definitions = definitions;
       this.blobs = blobs;
@@ -552,7 +555,7 @@ public final class EventRouter {
               it ->
                   new StartRun(definition.ref(), definition.digest(), it, labels, by, false)
                       .withCausedBy(delivery.causedBy()))
-          .thenCombine(tables.mayHaveStarted(delivery, copy.restoredAt()), StartRun::withDoubt)
+          .thenCombine(tables.findDoubt(delivery, copy.restoredAt(), level.atLeast(13)), StartRun::inheriting)
           .thenCompose(start -> ask(delivery, to -> new RunCommand.Start(start, to)));
     }
 

@@ -1,4 +1,6 @@
 package io.signalbox.runtime.event;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.run.RestoreDoubt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.engine.eventfilter.EventMatcher;
@@ -97,11 +99,32 @@ final class EventStore {
     return lines.findFirst().orElse("");
   }
 
-  /** Returns whether the original of a restored database may have started the delivery's run. */
-  CompletionStage<Boolean> mayHaveStarted(EventDelivery start, Optional<Instant> restoredAt) {
-    return restoredAt
-        .map(at -> database.call(it -> DeliveryTable.hasEventBefore(it, start, at)))
-        .orElseGet(() -> CompletableFuture.completedFuture(false));
+  /**
+   * Finds out whether the original of a restored database may have started the delivery's run.
+   *
+   * @param canRecord whether a run can record that. If not, the start fails and is tried again.
+   */
+  CompletionStage<Optional<RestoreDoubt>> findDoubt(
+      EventDelivery start, Optional<Instant> restoredAt, boolean canRecord) {
+    if (restoredAt.isEmpty()) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    return database
+        .call(
+            it -> {
+              Optional<RestoreDoubt> doubt = DeliveryTable.findDoubt(it, start, restoredAt.get());
+              if (doubt.isPresent() && !canRecord) {
+                DeliveryTable.resetAttempts(it, start.run());
+              }
+              return doubt;
+            })
+        .thenApply(
+            doubt -> {
+              if (doubt.isPresent() && !canRecord) {
+                throw RefusalException.busy("The start waits until the copy is released or its upgrade is finalized.");
+              }
+              return doubt;
+            });
   }
 
   CompletionStage<List<Outcome<Published>>> publish(List<EventCommand.Publish> batch) {

@@ -88,12 +88,12 @@ public record UnknownOutcomeRoutes(ModuleClients modules) {
       String key = wait.id().orElseThrow();
       ObjectNode item =
           Json.object().put("run", row.id()).put("task", wait.task()).put("call", key);
-      item.put(
-          "code",
-          facts.codes().getOrDefault(key, ErrorCode.OUTCOME_UNKNOWN.asField().orElseThrow()));
+      JsonNode cause = facts.causes().getOrDefault(key, Json.object());
+      item.put("idempotencyKey", wait.idempotencyKey().orElse(key));
+      item.put("code", cause.path("code").asText(ErrorCode.OUTCOME_UNKNOWN.asField().orElseThrow()));
       item.set("resolvedCalls", Json.tree(facts.resolved()));
       if (mayRead) {
-        item.put("target", wait.what());
+        item.put("target", wait.what()).put("reason", cause.path("why").asText());
         Optional.ofNullable(facts.arguments().get(key)).ifPresent(it -> item.set("arguments", it));
       }
       items.add(item);
@@ -101,9 +101,9 @@ public record UnknownOutcomeRoutes(ModuleClients modules) {
     return items;
   }
 
-  /** The codes and arguments of some calls by key, and the calls that a person has resolved. */
+  /** The causes and arguments of some calls by key, and the calls that a person has resolved. */
   private record CallFacts(
-      Map<String, String> codes, Map<String, JsonNode> arguments, Set<String> resolved) {}
+      Map<String, JsonNode> causes, Map<String, JsonNode> arguments, Set<String> resolved) {}
 
   private CallFacts readFacts(RunId run, List<String> keys) {
     CallFacts facts = new CallFacts(new HashMap<>(), new HashMap<>(), new LinkedHashSet<>());
@@ -118,8 +118,8 @@ public record UnknownOutcomeRoutes(ModuleClients modules) {
           facts.resolved().add(key);
         } else if (keys.contains(key) && data.has("arguments")) {
           facts.arguments().put(key, data.path("arguments"));
-        } else if (keys.contains(key) && event.type().equals("tool.unknown") && data.has("code")) {
-          facts.codes().put(key, data.path("code").asText());
+        } else if (keys.contains(key) && event.type().equals("tool.unknown")) {
+          facts.causes().put(key, data);
         }
         after = event.seq();
       }
