@@ -116,6 +116,7 @@ public record RunView(
    * @param id the id of the approval, subscription, child run, run ahead or rule; for an outcome,
    *     the call's key in the external system
    * @param local whether it is the approval of a local tool call, which withholds a model's reply
+   * @param idempotencyKey the call's key in the external system, if a restore makes it another
    */
   public record WaitingFor(
       String kind,
@@ -123,7 +124,8 @@ public record RunView(
       Optional<String> id,
       Optional<Instant> until,
       String what,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean local) {
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean local,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> idempotencyKey) {
     /** The kind of the wait for a concurrency key. */
     public static final String QUEUE = "queue";
 
@@ -133,7 +135,13 @@ public record RunView(
     /** Creates any other condition. */
     public WaitingFor(
         String kind, String task, Optional<String> id, Optional<Instant> until, String what) {
-      this(kind, task, id, until, what, false);
+      this(kind, task, id, until, what, false, Optional.empty());
+    }
+
+    /** Returns the wait of a call that the external system knows under this key. */
+    public WaitingFor withIdempotencyKey(String key) {
+      var other = Optional.of(key).filter(it -> !id.equals(Optional.of(it)));
+      return new WaitingFor(kind, task, id, until, what, local, other);
     }
   }
 }

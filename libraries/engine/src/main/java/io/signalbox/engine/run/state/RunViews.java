@@ -78,6 +78,7 @@ public final class RunViews {
                             .flatMap(RunViews::waitsOf)),
                 AbandonedCalls.all(state).flatMap(it -> waitsOf(it.with(it.work().sentCall()))))
             .limit(listed)
+            .map(it -> withSentKey(state, it))
             .toList(),
         ended
             ? List.of()
@@ -95,6 +96,13 @@ public final class RunViews {
         startInfo.starter().people(),
         startInfo.edits(),
         ended ? Optional.empty() : JobLeaseState.view(state));
+  }
+
+  private static WaitingFor withSentKey(RunState state, WaitingFor wait) {
+    return wait.id()
+        .filter(_ -> wait.kind().equals("outcome"))
+        .map(it -> wait.withIdempotencyKey(RestoreState.sentKey(state, it)))
+        .orElse(wait);
   }
 
   /** The wait for the key stands for the calls that a queued run holds. */
@@ -170,7 +178,8 @@ public final class RunViews {
                   Optional.of(work.approval().id()),
                   work.approval().expires(),
                   work.approval().title(),
-                  LocalCallHolds.isHold(execution)));
+                  LocalCallHolds.isHold(execution),
+                  Optional.empty()));
       case TaskState.Held work
           when work.reason() == HoldReason.Delay.FACTS && work.until().isEmpty() ->
           Stream.of();
