@@ -1,11 +1,11 @@
 package io.signalbox.runtime.event;
-import io.signalbox.protocol.run.RestoreDoubt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.run.RestoreDoubt;
 import io.signalbox.runtime.event.EventDelivery.Lane;
 import io.signalbox.runtime.storage.FairQueueSql;
 import io.signalbox.runtime.storage.Sql;
@@ -250,18 +250,19 @@ final class DeliveryTable {
         """;
     List<JsonNode> events = start.input().orElseThrow().valueStream().toList();
     record Origin(boolean isStored, boolean isOfEarlierRun) {}
-    List<Origin> origins = Sql.query(
-        connection,
-        sql,
-        row -> new Origin(row.getBoolean("is_stored"), row.getBoolean("is_of_earlier_run")),
-        time,
-        time,
-        Sql.column(events, it -> it.path("source").asText()),
-        Sql.column(events, it -> it.path("id").asText()),
-        Sql.column(events, it -> it.path("time").asText()),
-        start.run().tenant(),
-        start.run().id(),
-        start.target());
+    List<Origin> origins =
+        Sql.query(
+            connection,
+            sql,
+            row -> new Origin(row.getBoolean("is_stored"), row.getBoolean("is_of_earlier_run")),
+            time,
+            time,
+            Sql.column(events, it -> it.path("source").asText()),
+            Sql.column(events, it -> it.path("id").asText()),
+            Sql.column(events, it -> it.path("time").asText()),
+            start.run().tenant(),
+            start.run().id(),
+            start.target());
     // The last event names the run, so the original had the same keys only if it had every event.
     if (origins.stream().allMatch(Origin::isStored)) {
       return Optional.of(RestoreDoubt.SAME_KEYS);

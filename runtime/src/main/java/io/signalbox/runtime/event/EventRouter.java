@@ -1,11 +1,11 @@
 package io.signalbox.runtime.event;
-import io.signalbox.protocol.cluster.FormatLevel;
 
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.event.EventBacklog;
 import io.signalbox.protocol.event.EventCommand;
@@ -555,7 +555,9 @@ public final class EventRouter {
               it ->
                   new StartRun(definition.ref(), definition.digest(), it, labels, by, false)
                       .withCausedBy(delivery.causedBy()))
-          .thenCombine(tables.findDoubt(delivery, copy.restoredAt(), level.atLeast(13)), StartRun::inheriting)
+          .thenCombine(
+              tables.findDoubt(delivery, copy.restoredAt(), level.atLeast(13)),
+              StartRun::inheriting)
           .thenCompose(start -> ask(delivery, to -> new RunCommand.Start(start, to)));
     }
 

@@ -1,12 +1,11 @@
 package io.signalbox.runtime.event;
-import io.signalbox.protocol.RefusalException;
-import io.signalbox.protocol.run.RestoreDoubt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.engine.eventfilter.EventMatcher;
 import io.signalbox.engine.eventfilter.EventRoutingKey;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.audit.AuditNote;
@@ -15,6 +14,7 @@ import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.event.EventCommand.Reply;
 import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.run.RestoreDoubt;
 import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.runtime.catalog.DefinitionCache;
 import io.signalbox.runtime.event.EventDelivery.Lane;
@@ -121,7 +121,8 @@ final class EventStore {
         .thenApply(
             doubt -> {
               if (doubt.isPresent() && !canRecord) {
-                throw RefusalException.busy("The start waits until the copy is released or its upgrade is finalized.");
+                throw RefusalException.busy(
+                    "The start waits until the copy is released or its upgrade is finalized.");
               }
               return doubt;
             });
