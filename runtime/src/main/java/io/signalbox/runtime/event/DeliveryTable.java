@@ -5,6 +5,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.run.RestoreDoubt;
 import io.signalbox.runtime.event.EventDelivery.Lane;
 import io.signalbox.runtime.storage.FairQueueSql;
 import io.signalbox.runtime.storage.Sql;
@@ -12,6 +13,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -229,6 +231,52 @@ final class DeliveryTable {
         statement + OF_RUNS.replace("%s", condition),
         row -> new RunId(row.getString("tenant"), row.getString("run")),
         Stream.concat(keys, Stream.of(values)).toArray());
+  }
+
+  /**
+   * Returns the doubt about a start if one of its events was published before this time, or by a
+   * run that is in doubt. An event that has left the inbox is dated by its own attribute.
+   */
+  static Optional<RestoreDoubt> findDoubt(Connection connection, EventDelivery start, Instant time)
+      throws SQLException {
+    String sql =
+        """
+        select least(coalesce(i.received_at, cast(e.time as timestamptz)), d.published_at) < ? as is_stored,
+          coalesce(r.started_at < ?, false) as is_of_earlier_run
+        from unnest(?, ?, ?) as e (source, id, time)
+          left join inbox i on (i.tenant, i.source, i.id) = (?, e.source, e.id)
+          left join run_view r on (r.tenant, r.id) = (i.tenant, i.emitted_by)
+          left join delivery d on (d.tenant, d.run, d.target, d.source, d.event_id) = (i.tenant, ?, ?, i.source, i.id)
+        """;
+    List<JsonNode> events = start.input().orElseThrow().valueStream().toList();
+    record Origin(boolean isStored, boolean isOfEarlierRun) {}
+    List<Origin> origins =
+        Sql.query(
+            connection,
+            sql,
+            row -> new Origin(row.getBoolean("is_stored"), row.getBoolean("is_of_earlier_run")),
+            time,
+            time,
+            Sql.column(events, it -> it.path("source").asText()),
+            Sql.column(events, it -> it.path("id").asText()),
+            Sql.column(events, it -> it.path("time").asText()),
+            start.run().tenant(),
+            start.run().id(),
+            start.target());
+    // The last event names the run, so the original had the same keys only if it had every event.
+    if (origins.stream().allMatch(Origin::isStored)) {
+      return Optional.of(RestoreDoubt.SAME_KEYS);
+    }
+    boolean isInDoubt =
+        origins.stream().anyMatch(it -> it.isStored() || it.isOfEarlierRun())
+            || events.stream().anyMatch(it -> it.has(RestoreDoubt.EVENT_ATTRIBUTE));
+    return Optional.of(RestoreDoubt.OTHER_KEYS).filter(_ -> isInDoubt);
+  }
+
+  /** Keeps a start that has to wait from becoming a dead letter. */
+  static void resetAttempts(Connection connection, RunId run) throws SQLException {
+    String sql = "update delivery set attempts = 0 where tenant = ? and run = ? and kind = 'start'";
+    Sql.update(connection, sql, run.tenant(), run.id());
   }
 
   /** Forgets the triggers of runs whose first events have all expired. */

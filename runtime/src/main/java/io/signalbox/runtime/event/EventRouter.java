@@ -5,10 +5,12 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.event.EventBacklog;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.event.EventCommand.Reply;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.StartRun;
@@ -105,7 +107,7 @@ public final class EventRouter {
     this.timers = timers;
     this.settings = settings;
     this.tables = new EventStore(database, definitions, settings);
-    this.dispatcher = new EventDispatcher(context, definitions, blobs, settings);
+    this.dispatcher = new EventDispatcher(context, tables, definitions, blobs, settings);
     // A result may be a second old when the timer fires, so the queries look that far ahead.
     String deliveries =
         "select min(tenant) from delivery where taken_at is null and next_try <= now() + interval '1 s'";
@@ -456,6 +458,9 @@ public final class EventRouter {
    */
   private static final class EventDispatcher {
     private final ActorContext<Object> context;
+    private final EventStore tables;
+    private final CopyFreeze copy;
+    private final FormatLevel level;
     private final DefinitionCache definitions;
     private final BlobStore blobs;
     private final EventSettings settings;
@@ -466,10 +471,14 @@ public final class EventRouter {
 
     EventDispatcher(
         ActorContext<Object> context,
+        EventStore tables,
         DefinitionCache definitions,
         BlobStore blobs,
         EventSettings settings) {
       this.context = context;
+      this.tables = tables;
+      this.level = FormatLevel.of(context.getSystem());
+      this.copy = CopyFreeze.of(context.getSystem());
       this.definitions = definitions;
       this.blobs = blobs;
       this.settings = settings;
@@ -546,6 +555,9 @@ public final class EventRouter {
               it ->
                   new StartRun(definition.ref(), definition.digest(), it, labels, by, false)
                       .withCausedBy(delivery.causedBy()))
+          .thenCombine(
+              tables.findDoubt(delivery, copy.restoredAt(), level.atLeast(13)),
+              StartRun::inheriting)
           .thenCompose(start -> ask(delivery, to -> new RunCommand.Start(start, to)));
     }
 

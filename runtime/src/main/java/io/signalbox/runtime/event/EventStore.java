@@ -5,6 +5,7 @@ import io.signalbox.engine.eventfilter.EventMatcher;
 import io.signalbox.engine.eventfilter.EventRoutingKey;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.audit.AuditNote;
@@ -13,6 +14,7 @@ import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.event.EventCommand.Reply;
 import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.run.RestoreDoubt;
 import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.runtime.catalog.DefinitionCache;
 import io.signalbox.runtime.event.EventDelivery.Lane;
@@ -27,6 +29,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -94,6 +97,35 @@ final class EventStore {
   static String reason(Throwable failure) {
     var lines = String.valueOf(StageFailures.unwrap(failure).getMessage()).lines();
     return lines.findFirst().orElse("");
+  }
+
+  /**
+   * Finds out whether the original of a restored database may have started the delivery's run.
+   *
+   * @param canRecord whether a run can record that. If not, the start fails and is tried again.
+   */
+  CompletionStage<Optional<RestoreDoubt>> findDoubt(
+      EventDelivery start, Optional<Instant> restoredAt, boolean canRecord) {
+    if (restoredAt.isEmpty()) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    return database
+        .call(
+            it -> {
+              Optional<RestoreDoubt> doubt = DeliveryTable.findDoubt(it, start, restoredAt.get());
+              if (doubt.isPresent() && !canRecord) {
+                DeliveryTable.resetAttempts(it, start.run());
+              }
+              return doubt;
+            })
+        .thenApply(
+            doubt -> {
+              if (doubt.isPresent() && !canRecord) {
+                throw RefusalException.busy(
+                    "The start waits until the copy is released or its upgrade is finalized.");
+              }
+              return doubt;
+            });
   }
 
   CompletionStage<List<Outcome<Published>>> publish(List<EventCommand.Publish> batch) {
