@@ -79,9 +79,9 @@ final class ResolveCommand extends ServerCommand {
     ObjectNode body =
         CliJson.object()
             .put("task", pendingCall.path("task").asText())
-            .put("call", pendingCall.path("id").asText())
             .put("outcome", outcome)
             .put("reason", reason);
+    pendingCall.optional("id").ifPresent(it -> body.set("call", it));
     if (result.isPresent()) {
       body.set("result", InputReader.readJson(result.get()));
     }
@@ -143,7 +143,12 @@ final class ResolveCommand extends ServerCommand {
                   : "succeeded with an empty result";
           default -> outcome;
         };
-    out.printFields(resolution, "The gateway recorded that call {call} %s.", recorded);
+    if (resolution.has("call")) {
+      out.printFields(resolution, "The gateway recorded that call {call} %s.", recorded);
+    } else {
+      String format = "The gateway recorded that the next write, in {currentTasks}, %s.";
+      out.printFields(updatedRun, format, recorded);
+    }
   }
 
   private JsonNode findPendingCall(JsonNode runJson) throws CliException {
@@ -157,6 +162,11 @@ final class ResolveCommand extends ServerCommand {
     if (candidates.isEmpty() && call.isPresent()) {
       // An action that its run no longer waits for is found by its ID alone.
       return CliJson.object().put("task", "/do").put("id", call.get());
+    }
+    List<String> waits = runJson.path("waitingFor").findValuesAsText("id");
+    if (candidates.isEmpty() && waits.contains("freeze:database-copy")) {
+      // A run of a frozen copy has not reached its next write, so the gateway finds that.
+      return CliJson.object().put("task", "/do");
     }
     if (candidates.size() == 1) {
       return candidates.getFirst();

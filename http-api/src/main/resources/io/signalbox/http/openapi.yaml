@@ -6170,6 +6170,7 @@ components:
         until: {type: string, format: date-time}
         what: {type: string}
         local: {type: boolean, description: True for the approval of a tool call that the client executes itself.}
+        idempotencyKey: {type: string, description: "The key under which a call was sent, if a restore of the database makes it differ from `id`."}
     Usage:
       type: object
       properties: {calls: {type: integer}, inputTokens: {type: integer}, outputTokens: {type: integer}, costMicros: {type: integer}}

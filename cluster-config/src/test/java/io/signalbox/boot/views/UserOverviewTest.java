@@ -244,7 +244,8 @@ class UserOverviewTest {
     RunDiagnosis found =
         DATABASE
             .database()
-            .callOrRefuse(it -> new DiagnosisQuery(it, keys).diagnose(run, Visibility.ALL, NOW))
+            .callOrRefuse(
+                it -> new DiagnosisQuery(it, keys).diagnose(run, Visibility.ALL, NOW, false))
             .orElseThrow();
     assertThat(found.state()).isEqualTo(RunDiagnosis.State.FAILED);
     assertThat(found.differs()).as("the run used neither the agent nor the policy").isEmpty();

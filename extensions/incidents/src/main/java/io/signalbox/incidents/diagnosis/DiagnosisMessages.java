@@ -140,6 +140,16 @@ final class DiagnosisMessages {
         + (canResend ? ", or with `retry` to make the call again." : ".");
   }
 
+  /** Returns the remedy for a write that the original of a restored database may have made. */
+  static String resolutionAfterRestore(String run, String call) {
+    return "The database was restored, so check in the external system whether the call was made after the backup."
+        + " If it was, run `signalbox runs resolve %s succeeded --call %s --reason \"I checked it.\"`,"
+            .formatted(run, call)
+        + " and add `--result JSON` if its result is needed."
+        + " Otherwise replace `succeeded` with `retry` to send it, or with `failed` to give it up."
+        + " Give a compensation up if the original has completed the work.";
+  }
+
   /** Returns the recommended action for a cause of this kind. */
   static String remedy(Kind kind) {
     return switch (kind) {

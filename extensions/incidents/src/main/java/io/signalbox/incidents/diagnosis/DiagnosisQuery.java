@@ -97,13 +97,17 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
     }
   }
 
-  /** Returns the diagnosis, or nothing if the run is unknown. */
-  public Optional<RunDiagnosis> diagnose(RunId run, Visibility visibility, Instant now)
-      throws SQLException {
+  /**
+   * Returns the diagnosis, or nothing if the run is unknown.
+   *
+   * @param isFrozenCopy whether the database is a frozen copy, which no journal shows
+   */
+  public Optional<RunDiagnosis> diagnose(
+      RunId run, Visibility visibility, Instant now, boolean isFrozenCopy) throws SQLException {
     Optional<AffectedRun> affected = AffectedRunTable.findOpen(connection, run);
     return affected.isPresent()
         ? Optional.of(RunDiagnoser.diagnoseLoss(affected.get()))
-        : diagnoseJournal(run, visibility, now);
+        : diagnoseJournal(run, visibility, now, isFrozenCopy);
   }
 
   /** Returns the run's unrecovered trouble, and its approved taint holds. */
@@ -175,11 +179,14 @@ public record DiagnosisQuery(Connection connection, ContentKeyStore keys) {
     return history;
   }
 
-  private Optional<RunDiagnosis> diagnoseJournal(RunId run, Visibility visibility, Instant now)
-      throws SQLException {
+  private Optional<RunDiagnosis> diagnoseJournal(
+      RunId run, Visibility visibility, Instant now, boolean isFrozenCopy) throws SQLException {
     DiagnosisHistory history = load(run);
     if (history.startInfo().isEmpty()) {
       return Optional.empty();
+    }
+    if (isFrozenCopy && !history.status.ended()) {
+      return Optional.of(RunDiagnoser.diagnoseFrozenCopy(run.id(), history, now));
     }
     Sql.forceIndexScans(connection);
     JsonNode definition = definition(run, history.startInfo().get().digest());

@@ -9,6 +9,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.RunIds;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.support.concurrent.ClientPolicy;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
@@ -34,6 +35,7 @@ public final class DiagnosisRoutes {
 
   private final ViewQueryExecutor queries;
   private final ContentKeyStore keys;
+  private final CopyFreeze copy;
 
   public DiagnosisRoutes(ExtensionContext node) {
     ViewSettings views =
@@ -41,6 +43,7 @@ public final class DiagnosisRoutes {
     var limiter = new FairConcurrencyLimiter(MAX_DIAGNOSES, views.maxConcurrentQueries());
     this.queries = new ViewQueryExecutor(node.database(), views.statementTimeout(), limiter);
     this.keys = node.keys();
+    this.copy = CopyFreeze.of(node.system());
   }
 
   public List<HttpEndpoint> endpoints() {
@@ -52,7 +55,9 @@ public final class DiagnosisRoutes {
   private CompletionStage<ApiResponse> diagnosis(ApiCall call) {
     RunId run = RunIds.fromPathOrNotFound(call);
     Database.Work<Optional<RunDiagnosis>> query =
-        it -> new DiagnosisQuery(it, keys).diagnose(run, call.visibility(), NodeClock.now());
+        it ->
+            new DiagnosisQuery(it, keys)
+                .diagnose(run, call.visibility(), NodeClock.now(), copy.isFrozen());
     boolean readsTools = call.caller().rights().allowsInAnyNamespace("tool:read");
     // A client may ask about a model call as soon as it has the response. If the wait for the call
     // log fails, the query shows what is known or reports the failure of the database.

@@ -60,7 +60,9 @@ public final class RunDiagnoser {
               .explain(error)
               .map(it -> Stream.concat(Stream.of(it), findSurvived(history)).toList())
               .orElseGet(() -> RootCauseAnalyzer.analyze(history, definition, error));
-      List<Finding> questions = history.status.ended() ? waiting : List.of();
+      boolean awaitsRestored =
+          history.executions().stream().anyMatch(RunDiagnoser::isRestoredWrite);
+      List<Finding> questions = history.status.ended() || awaitsRestored ? waiting : List.of();
       List<Cause> causes =
           causes(findings, Stream.concat(questions.stream(), findUnfinished(history)).toList());
       List<Link> chain = chain(causes);
@@ -91,6 +93,14 @@ public final class RunDiagnoser {
     String remedy = (needsNoAction && !failures.isEmpty() ? failures : waiting).getFirst().remedy();
     return diagnosis(
         waits.isEmpty() ? State.DEGRADED : isStuck ? State.STUCK : State.WAITING, causes, remedy);
+  }
+
+  private static boolean isRestoredWrite(TaskRecord task) {
+    return task.isOpen()
+        && task.isIn(CallState.UNKNOWN)
+        && task.last(RunEvent.CallUnknown.class)
+            .filter(it -> it.event().followsRestore())
+            .isPresent();
   }
 
   /** Returns the failed calls after which the run went on. */
@@ -134,6 +144,17 @@ public final class RunDiagnoser {
     List<Long> known = first.stream().map(it -> it.cause().seq()).toList();
     var added = second.stream().filter(it -> !known.contains(it.cause().seq()));
     return Stream.concat(first.stream(), added).map(Finding::cause).limit(MAX_CAUSES).toList();
+  }
+
+  /** Returns the diagnosis of an unfinished run while the database is a frozen copy. */
+  static RunDiagnosis diagnoseFrozenCopy(String run, DiagnosisHistory history, Instant now) {
+    String why = "the database is a frozen copy, so the run sends nothing";
+    var frozen = new Finding(new Cause("", 1, Kind.FROZEN, why));
+    var waits = WaitAnalyzer.analyze(run, history, now).stream().map(Wait::toFinding).toList();
+    String next =
+        "If the copy replaces its original, an operator runs `signalbox server resume`. If the run's next write is due and has already happened, you can record that now with `signalbox runs resolve %s succeeded --reason \"I checked it.\"`."
+            .formatted(run);
+    return diagnosis(State.STUCK, causes(List.of(frozen), waits), next);
   }
 
   /** Returns the diagnosis of a run that lost rows in a database failover. */
@@ -323,7 +344,11 @@ public final class RunDiagnoser {
       String reason =
           "it is unknown whether " + it.name() + " took effect: " + unknown.event().why();
       boolean isAction = it.last(RunEvent.CallLeased.class).isPresent();
-      String remedy = DiagnosisMessages.resolution(run, unknown.event().key(), isAction, canResend);
+      String key = unknown.event().key();
+      String remedy =
+          unknown.event().followsRestore() && canResend
+              ? DiagnosisMessages.resolutionAfterRestore(run, key)
+              : DiagnosisMessages.resolution(run, key, isAction, canResend);
       return stuck(it.task, unknown, ErrorClassifier.classifyUnknownOutcome(it), reason)
           .withRemedy(remedy);
     }

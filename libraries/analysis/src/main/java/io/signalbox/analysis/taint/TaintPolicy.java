@@ -25,7 +25,8 @@ public record TaintPolicy(List<TaintRule> rules) {
   /** The policy without rules, which asks for approval of every steered call. */
   public static final TaintPolicy DEFAULTS = new TaintPolicy(List.of());
 
-  private static final List<String> DEFAULT_APPROVERS = List.of("role:approver", "role:admin");
+  /** The people who decide a call for which no rule names anybody. */
+  public static final List<String> DEFAULT_APPROVERS = List.of("role:approver", "role:admin");
 
   public TaintPolicy {
     rules = rules.stream().sorted(Comparator.comparing(TaintRule::name)).toList();

@@ -98,7 +98,8 @@ class RestoreRulesTest {
 
   private static RunSimulator resolve(RunSimulator play, String outcome) {
     Optional<String> call = asked(play).stream().findFirst();
-    return play.give(new RunInput.Resolved("", call, outcome, Optional.empty(), "seen", "user:op"));
+    return play.give(
+        new RunInput.Resolved("/do", call, outcome, Optional.empty(), "seen", "user:op"));
   }
 
   private static RunSimulator control(RunSimulator play, Verb verb) {
@@ -228,9 +229,22 @@ class RestoreRulesTest {
   }
 
   @Test
+  void aLocalCallOfAJobWaitsForAnApproval() {
+    var job = new LocalCallScenario(true).ask();
+    assertThat(job.reply(LocalCallScenario.bash("pay")).verdicts()).containsExactly("allowed");
+    job.run.now = job.run.now.plusSeconds(1);
+    job.run.limits = new TenantLimits(List.of(), List.of(), Optional.of(job.run.now));
+    assertThat(job.ask("next").reply(LocalCallScenario.bash("ship")).approvals()).hasSize(1);
+    job.run.decide(job.approvals().getFirst(), "approve", "user:op", "admin");
+    assertThat(job.verdicts()).containsExactly("allowed");
+  }
+
+  @Test
   void aChildAndAnEventKeepTheirIdsAndInheritTheDoubt() {
     String tasks =
-        calls("keyed") + "- tell: {emit: {event: {with: {type: paid, source: shop}}}}\n" + CHILD;
+        calls("keyed")
+            + "- tell: {emit: {event: {with: {type: paid, source: 'urn:shop'}}}}\n"
+            + CHILD;
     RunSimulator original = toChild(play(PAUSE + tasks).start("{}").pass(Duration.ofMinutes(1)));
     RunSimulator copy = toChild(restored(tasks));
     var first = effects(original, RunEffect.StartChild.class).findFirst().orElseThrow();
@@ -405,7 +419,7 @@ class RestoreRulesTest {
   @ValueSource(
       strings = {
         "- nap: {wait: P1D, timeout: {after: PT5M}}",
-        "- ok: {call: approval, with: {title: Ship, approvers: ['role:officer'], expires: PT5M}}"
+        "- ok: {call: approval, with: {title: Ship, approvers: ['role:officer'], expires: PT5M, onReject: fail}}"
       })
   void aTimeThatRanOutInTheGapCompensatesNothingUnasked(String task) {
     for (RunSimulator play : List.of(resume(reserved(task)), release(reserved(task)))) {

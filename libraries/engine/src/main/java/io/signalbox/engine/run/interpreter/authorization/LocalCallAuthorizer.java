@@ -2,6 +2,7 @@ package io.signalbox.engine.run.interpreter.authorization;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.engine.policy.GrantFinder;
 import io.signalbox.engine.policy.LocalTarget;
 import io.signalbox.engine.policy.LocalToolCheck;
@@ -14,6 +15,7 @@ import io.signalbox.engine.run.interpreter.decision.DecisionContext;
 import io.signalbox.engine.run.interpreter.decision.FreezeRules;
 import io.signalbox.engine.run.interpreter.decision.RunCallers;
 import io.signalbox.engine.run.state.JobActions;
+import io.signalbox.engine.run.state.RestoreState;
 import io.signalbox.engine.run.state.TaskExecution;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.approval.ApprovalPolicy;
@@ -44,6 +46,8 @@ final class LocalCallAuthorizer {
 
   /** The rule of a held call in its reply's decisions. A reader that does not wait must deny it. */
   static final String PENDING_RULE = "approval-pending";
+
+  private static final String RESTORED_RULE = "restored";
 
   private static final String REPEATED =
       "the same call was approved earlier in this job and may have been executed;"
@@ -107,7 +111,7 @@ final class LocalCallAuthorizer {
 
   /** A job or a thread remembers rejections and edits. The gate applies them to an action. */
   private PolicyDecision evaluateUnheld(Candidate candidate) {
-    PolicyDecision decision = evaluateForReply(candidate);
+    PolicyDecision decision = askIfRestored(candidate, evaluateForReply(candidate));
     var votes = new BindingVotes(context, modelCall, toolOf(candidate.call()), Json::isSameValue);
     return isAction(candidate.call())
         ? decision
@@ -116,6 +120,20 @@ final class LocalCallAuthorizer {
             .map(it -> votes.ask(decision, it))
             .or(() -> findObjection(candidate.call()).map(it -> votes.ask(decision, it)))
             .orElse(decision);
+  }
+
+  /** A local call has no outcome that a person could resolve, so an approval takes that place. */
+  private PolicyDecision askIfRestored(Candidate candidate, PolicyDecision decision) {
+    if (RestoreState.findDoubt(context.state(), modelCall, context.keyOf(modelCall)).isEmpty()
+        || passesGate(candidate.call())
+        || candidate.granted().contains(RESTORED_RULE)) {
+      return decision;
+    }
+    String reason =
+        "the database was restored, and the client may have executed this call after the backup";
+    var approval =
+        new PolicyCheckResult.RequireApproval(RESTORED_RULE, TaintPolicy.DEFAULT_APPROVERS, reason);
+    return decision.requiring(List.of(approval), List.of());
   }
 
   private Optional<LocalObjection> findObjection(LocalToolCall call) {

@@ -50,6 +50,9 @@ public record UnknownOutcomeHandler(
 
   private static final int MAX_FACT_ATTEMPTS = 3;
 
+  /** The pointer of the workflow's list of tasks, which stands for each of them. */
+  private static final String ANY_TASK = "/do";
+
   /** Records an unknown outcome and applies the call's declared policy. */
   public void applyPolicy(TaskExecution execution, TaskState.Calling call, String reason) {
     applyPolicy(execution, call, reason, ErrorCode.OUTCOME_UNKNOWN, Duration.ZERO);
@@ -317,7 +320,7 @@ public record UnknownOutcomeHandler(
   private SortedMap<String, TaskExecution> awaitingResolution(String task) {
     SortedMap<String, TaskExecution> asked = new TreeMap<>();
     for (TaskExecution execution : context.state().live().values()) {
-      if ((task.isEmpty() || execution.task().equals(task))
+      if ((task.equals(ANY_TASK) || execution.task().equals(task))
           && execution.work().sentCall() instanceof TaskState.Calling calling
           && calling.stage() == Stage.ASKING) {
         asked.put(calling.key(), execution);
