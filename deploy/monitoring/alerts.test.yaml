@@ -46,6 +46,7 @@ tests:
       - { series: 'signalbox_calllog_lost_total{job="signalbox",instance="a"}', values: '0+1x60' }
       - { series: 'signalbox_calllog_rejected_total{job="signalbox",instance="a"}', values: '0+1x60' }
       - { series: 'signalbox_retention_overdue_seconds{job="signalbox",kind="calls"}', values: '30000x60' }
+      - { series: 'signalbox_database_unbounded{job="signalbox",instance="a"}', values: '1x60' }
       # The healthy cluster stays within every threshold.
       - { series: 'signalbox_clock_offset_seconds{job="other signalbox",instance="a"}', values: '0.5x60' }
       - { series: 'signalbox_model_time_to_first_token_seconds_bucket{job="other signalbox",model="m",le="30"}', values: '0+9x60' }
@@ -60,10 +61,11 @@ tests:
       - { series: 'signalbox_calllog_spool_bytes{job="other signalbox",instance="a"}', values: '0x60' }
       - { series: 'signalbox_calllog_lost_total{job="other signalbox",instance="a"}', values: '3x60' }
       - { series: 'signalbox_calllog_rejected_total{job="other signalbox",instance="a"}', values: '0x60' }
+      - { series: 'signalbox_database_unbounded{job="other signalbox",instance="a"}', values: '0x60' }
       - { series: 'signalbox_retention_overdue_seconds{job="other signalbox",kind="calls"}', values: '60x60' }
       - { series: 'signalbox_model_calls_total{job="other signalbox",model="m",result="499"}', values: '0+5x60' }
     promql_expr_test:
-      - { expr: 'count by (alertstate) (count by (alertname, alertstate) (ALERTS))', eval_time: 14m, exp_samples: [{ labels: '{alertstate="firing"}', value: 28 }] }
+      - { expr: 'count by (alertstate) (count by (alertname, alertstate) (ALERTS))', eval_time: 14m, exp_samples: [{ labels: '{alertstate="firing"}', value: 29 }] }
       - { expr: 'count(ALERTS{job!="signalbox"}) or vector(0)', eval_time: 14m, exp_samples: [{ labels: '{}', value: 0 }] }
   # Steady spending is no jump, however high it is.
   - interval: 5m

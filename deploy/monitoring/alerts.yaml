@@ -169,6 +169,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }} could not apply entries of its call log."
+      - alert: SignalboxDatabaseUnbounded
+        expr: max by (job) (signalbox_database_unbounded) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The database of {{ $labels.job }} is large and grows without a retention time."
       - alert: SignalboxRetentionBehind
         expr: max by (job, kind) (signalbox_retention_overdue_seconds) > 21600
         for: 10m

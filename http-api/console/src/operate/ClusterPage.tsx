@@ -5,6 +5,7 @@ import { StatusBadge } from '../ui/StatusBadge'
 import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
+import { DatabaseCard } from './DatabaseCard'
 import { usePages } from './usePages'
 
 const short = (address: string) => address.replace(/^.*@/, '')
@@ -25,6 +26,7 @@ export default function ClusterPage() {
           { name: 'Actions', acts: true, show: ({ address }) => members.length > 1 && <ActionDialog button="Drain …" title={`Drain ${short(address)}?`} act="Drain node" stop send={() => unwrap(gateway.POST('/v1/cluster/members/{address}/drain', { params: { path: { address } } }))}><p>Its runs move to other nodes immediately, and then the node shuts down.</p></ActionDialog> },
         ]} />
       </Card>
+      <DatabaseCard />
       <Card title="Connectors" lead="Connectors execute tool calls inside private networks.">
         <Table label="Connectors" rows={connectors.rows} of={({ name, address, since }) => name + address + since} empty={connectors.ready ? 'No connectors are connected.' : '…'} columns={[
           { name: 'Name', show: ({ name }) => name }, { name: 'Address', show: ({ address }) => address }, { name: 'Status', show: ({ status, underWay, places }) => `${status}, ${underWay} of ${places} slots in use` }, { name: 'Connected since', show: ({ since }) => moment(since) },

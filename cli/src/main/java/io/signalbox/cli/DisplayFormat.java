@@ -64,6 +64,13 @@ public final class DisplayFormat {
     return String.format(Locale.ROOT, "%,d", number);
   }
 
+  /** Formats a size in megabytes, gigabytes or terabytes. */
+  static String bytes(long size) {
+    int unit = size < 1_000_000_000L ? 0 : size < 1_000_000_000_000L ? 1 : 2;
+    return String.format(
+        Locale.ROOT, "%.1f %cB", size / Math.pow(1_000, unit + 2), "MGT".charAt(unit));
+  }
+
   /** Formats millionths of a dollar. An amount below one dollar keeps up to six decimals. */
   public static String dollars(long micros) {
     BigDecimal amount = BigDecimal.valueOf(micros, 6);

@@ -80,6 +80,7 @@ final class SignalboxCommand {
         .verbs(LauncherCommands.start(), LauncherCommands.stop(), StatusCommand.class)
         .verbs(LauncherCommands.logs(), LauncherCommands.dataDir(), UpgradeCommand.class)
         .verbs(DefaultsCommand.class)
+        .verb("retention", ServerRetentionCommand.class)
         .verb("run", LauncherCommands.serve());
     group("resources", "Apply policies, webhooks (hook, channel) and other resources.")
         .verbs(ApplyCommand.class, DiffCommand.class, ExportCommand.class, DeployCommand.class)

@@ -39,6 +39,9 @@ final class StatusCommand extends ServerCommand {
       if (!status.at("/upgrade/finalized").asBoolean(true)) {
         UpgradeCommand.addCheck(client, status.path("upgrade"));
       }
+      Optional.of(client.getOrEmpty(ServerRetentionCommand.DATABASE))
+          .filter(it -> it.has("sizeBytes"))
+          .ifPresent(it -> status.set("database", it));
       status.set("caller", client.getOrEmpty("/v1/me"));
       Optional<JsonNode> unsafe = client.getOrEmpty("/v1/unsafe-states").optional("items");
       unsafe.ifPresent(it -> status.set("unsafeStates", it));
@@ -79,6 +82,9 @@ final class StatusCommand extends ServerCommand {
       new TextTable("URL", "STATUS", "PROCESSES", "DATA", "VERSION")
           .row(status.path("url").asText(), state, DisplayFormat.list(pids), folder, version)
           .print(out);
+      status
+          .optional("database")
+          .ifPresent(it -> out.println(ServerRetentionCommand.describeSize(it)));
       if (status.has("warning")) {
         TerminalWriter.warn(status.path("warning").asText());
       }

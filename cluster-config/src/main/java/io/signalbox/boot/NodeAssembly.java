@@ -24,6 +24,7 @@ import io.signalbox.http.rest.ops.UnsafeState;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.access.SignOnServices;
 import io.signalbox.protocol.agent.SharedAgentServices;
+import io.signalbox.protocol.audit.GatewayRetention;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.cluster.ClusterUpgrade;
 import io.signalbox.protocol.connection.ConnectionDirectory;
@@ -43,6 +44,7 @@ import io.signalbox.runtime.access.JdbcTerminalLoginStore;
 import io.signalbox.runtime.access.oidc.OidcIssuer;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.erasure.ExtensionEraser;
+import io.signalbox.runtime.erasure.retention.PostgresGatewayRetention;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.view.ForeignTenantFinder;
 import java.io.IOException;
@@ -243,6 +245,7 @@ final class NodeAssembly implements AutoCloseable {
     ResourceKindRegistry resourceKinds = extensions.addKindsTo(builtIn, node, agents.connections());
     var sender = AgentsModule.notificationSender(system, agentSettings, runtime.channelGuard());
     Duration timeout = settings.http().askTimeout();
+    var retention = new PostgresGatewayRetention(database, settings.runtime().retention());
     return new HttpDependencies(
         runtime.catalog(),
         runtime.events(),
@@ -266,16 +269,18 @@ final class NodeAssembly implements AutoCloseable {
         agents.models(),
         runtime.directCalls(),
         upgrade,
+        retention,
         new ConfiguredResources(
             agents.connections(),
             settings.runtime().tokens().issuers(),
             settings.agents().guardrails().credentials().keySet()),
         JournalLatency.of(system)::delay,
         health::areViewsBehind,
-        unsafeStates(node));
+        unsafeStates(node, retention));
   }
 
-  private Supplier<List<UnsafeState>> unsafeStates(ExtensionContext node) {
+  private Supplier<List<UnsafeState>> unsafeStates(
+      ExtensionContext node, GatewayRetention retention) {
     List<UnsafeState> atStart =
         NodeSafetyCheck.find(
             node.config(),
@@ -283,8 +288,11 @@ final class NodeAssembly implements AutoCloseable {
             Runtime.version(),
             ManagementFactory.getRuntimeMXBean().getInputArguments());
     return () ->
-        Stream.concat(
-                atStart.stream(), NodeSafetyCheck.findOutdatedPrices(NodeClock.now()).stream())
+        Stream.of(
+                atStart.stream(),
+                NodeSafetyCheck.findOutdatedPrices(NodeClock.now()).stream(),
+                NodeSafetyCheck.findUnboundedDatabase(retention.measure()).stream())
+            .flatMap(it -> it)
             .toList();
   }
 

@@ -8,11 +8,13 @@ import io.signalbox.agents.model.provider.ModelPriceTable;
 import io.signalbox.boot.cluster.ClusterFormation;
 import io.signalbox.boot.config.ClusterSettings;
 import io.signalbox.http.rest.ops.UnsafeState;
+import io.signalbox.protocol.audit.GatewayRetention;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -93,6 +95,23 @@ final class NodeSafetyCheck {
             "The shipped model prices date from %s. If a provider has raised one since, budgets allow more than their amount."
                 .formatted(shipped),
             "Upgrade Signalbox. Until then, import current prices with `signalbox models prices import`, or set your own.",
+            List.of()));
+  }
+
+  /** Finds the state of a large database that grows without a retention time. */
+  static Optional<UnsafeState> findUnboundedDatabase(GatewayRetention.Growth growth) {
+    if (!growth.unbounded()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        UnsafeState.of(
+            "database_unbounded",
+            String.format(
+                Locale.ROOT,
+                "The database holds %,.1f GB and grows by %,.1f MB a day. Finished runs are kept forever, so its disk will fill up.",
+                growth.sizeBytes() / 1e9,
+                growth.growthBytesPerDay().orElse(0L) / 1e6),
+            "Run `signalbox server retention 90d`, or give another time. It first shows what it would delete.",
             List.of()));
   }
 

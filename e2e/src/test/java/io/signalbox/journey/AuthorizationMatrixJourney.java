@@ -137,6 +137,8 @@ class AuthorizationMatrixJourney {
           "GET /metrics",
           "GET /v1/audit/checkpoint",
           "POST /v1/audit/keys",
+          "GET /v1/cluster/database",
+          "POST /v1/cluster/retention",
           "GET /v1/cluster/upgrade",
           "POST /v1/cluster/upgrade/finalize",
           "POST /v1/cluster/members/{address}/drain");

@@ -499,6 +499,7 @@ final class TenantSeedData {
           case "POST /v1/audit/erasures" -> "{runs: [nobody-knows], reason: why}";
           case "POST /v1/actions/{id}/corrections" -> "{outcome: reversed, reason: undone}";
           case "POST /v1/affected-runs/dismiss" -> "{all: true}";
+          case "POST /v1/cluster/retention" -> "{keep: forever}";
           case "PUT /v1/audit/retention" -> "{modelCalls: forever}";
           case "PUT /v1/audit/holds/{name}" ->
               "{run: '" + values.get("runs/id") + "', reason: why}";

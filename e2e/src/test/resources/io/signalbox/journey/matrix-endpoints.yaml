@@ -72,6 +72,8 @@ unrelated:
     /scim/v2/Groups/{group}: GET PUT PATCH DELETE
     /v1/cluster: GET
     /v1/cluster/members/{address}/drain: POST
+    /v1/cluster/database: GET
+    /v1/cluster/retention: POST
     /v1/cluster/upgrade: GET
     /v1/cluster/upgrade/finalize: POST
     /v1/connectors: GET

@@ -29,6 +29,7 @@ import io.signalbox.http.rest.access.TerminalLoginRoutes;
 import io.signalbox.http.rest.account.ConnectionLoanRoutes;
 import io.signalbox.http.rest.account.UserConnectionRoutes;
 import io.signalbox.http.rest.approval.SlackDecisionHandler;
+import io.signalbox.http.rest.ops.DatabaseRoutes;
 import io.signalbox.http.rest.ops.UnsafeStateRoutes;
 import io.signalbox.http.rest.ops.UpgradeRoutes;
 import io.signalbox.http.rest.support.FeedFollower;
@@ -149,6 +150,7 @@ final class ApiEndpoints {
             new TaskRoutes(jobs).endpoints(),
             new WebhookRoutes(hooks, slack.publisher(), clock, slack).endpoints(),
             models.endpoints(),
+            new DatabaseRoutes(dependencies.retention()).endpoints(),
             new UpgradeRoutes(dependencies.upgrade(), audit).endpoints(),
             new UnsafeStateRoutes(
                     modules, shared.people(), dependencies.unsafeStates(), CopyFreeze.of(system))

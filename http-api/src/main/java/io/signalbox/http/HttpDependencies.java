@@ -14,6 +14,7 @@ import io.signalbox.protocol.access.AccessServices;
 import io.signalbox.protocol.access.SignOnServices;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.audit.AuditArchive;
+import io.signalbox.protocol.audit.GatewayRetention;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.catalog.Catalog;
@@ -73,6 +74,7 @@ public record HttpDependencies(
     ModelDirectory models,
     DirectModelCalls directCalls,
     ClusterUpgrade upgrade,
+    GatewayRetention retention,
     ExternalResources externalResources,
     Supplier<Duration> journalLatency,
     BooleanSupplier areViewsBehind,

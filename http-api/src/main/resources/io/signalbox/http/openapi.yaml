@@ -340,6 +340,37 @@ paths:
       responses:
         "202": {description: The node is leaving the cluster., content: {application/json: {schema: {type: object, properties: {address: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/cluster/database:
+    get:
+      operationId: getDatabase
+      summary: Get the database's size and growth
+      description: Also returns the retention times that apply to all tenants. Only gateway operators can read it.
+      tags: [operations]
+      responses:
+        "200": {description: The size and the growth., content: {application/json: {schema: {$ref: "#/components/schemas/DatabaseGrowth"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/cluster/retention:
+    post:
+      operationId: setGatewayRetention
+      summary: Set the retention time of all tenants
+      description: >-
+        The time applies to the finished runs, model calls, idle sessions and idle conversations that the settings keep
+        forever. Older ones are then deleted permanently, unless a legal hold covers them. Only gateway operators can set it.
+      tags: [operations]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [keep]
+              properties:
+                keep: {type: string, example: P90D, description: "An ISO 8601 duration from `PT1S` to `P36500D` in days or smaller units, or `forever`."}
+                dryRun: {type: boolean, description: "Returns what the time would delete, and changes nothing."}
+      responses:
+        "200": {description: What the time deletes., content: {application/json: {schema: {$ref: "#/components/schemas/RetentionEffect"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/cluster/upgrade:
     get:
       operationId: getUpgrade
@@ -6007,6 +6038,32 @@ components:
             type: object
             required: [node, type, shards, entities]
             properties: {node: {type: string}, type: {type: string}, shards: {type: integer}, entities: {type: integer}}
+    DatabaseGrowth:
+      type: object
+      required: [sizeBytes, unbounded, retention]
+      properties:
+        sizeBytes: {type: integer, format: int64, description: "The size of the tables and indexes, without the write-ahead log."}
+        growthBytesPerDay: {type: integer, format: int64, description: "The average since `growthSince`. Absent in the first minute."}
+        growthSince: {type: string, format: date-time, description: "About a day ago, or when the gateway began to measure."}
+        unbounded: {type: boolean, description: Whether the unsafe state `database_unbounded` applies.}
+        retention: {$ref: "#/components/schemas/RetentionTimes"}
+    RetentionTimes:
+      type: object
+      description: Each time is an ISO 8601 duration or `forever`.
+      required: [chosen, keep, namespaces]
+      properties:
+        chosen: {type: string, description: The time that an operator has set.}
+        keep: {type: object, additionalProperties: {type: string}, description: "The times that apply to `completed`, `faulted` and `cancelled` runs, `idleSessions` and `idleConversations`."}
+        namespaces: {type: object, additionalProperties: {type: object, additionalProperties: {type: string}}, description: "The namespaces with rules of their own, and their times by status."}
+    RetentionEffect:
+      type: object
+      required: [retention, expiredRuns, expiredCalls, more, dryRun]
+      properties:
+        retention: {$ref: "#/components/schemas/RetentionTimes"}
+        expiredRuns: {type: integer, description: The runs that are already past their time.}
+        expiredCalls: {type: integer, description: The model calls that are already past their time.}
+        more: {type: boolean, description: Whether counting stopped at its limit.}
+        dryRun: {type: boolean}
     Upgrade:
       type: object
       required: [level, newestLevel, finalized, olderNodes]
@@ -6820,7 +6877,7 @@ components:
       type: object
       required: [code, detail, remedy, subjects, omitted]
       properties:
-        code: {type: string, description: "`safe_defaults_off`, `teams_not_separated`, `schedule_of_offboarded_person`, `credential_unpermitted`, `database_copy`, `database_unencrypted`, `cluster_unencrypted`, `sample_secret`, `java_vulnerable` or `prices_outdated`. Later releases may add others."}
+        code: {type: string, description: "`safe_defaults_off`, `teams_not_separated`, `schedule_of_offboarded_person`, `credential_unpermitted`, `database_copy`, `database_unbounded`, `database_unencrypted`, `cluster_unencrypted`, `sample_secret`, `java_vulnerable` or `prices_outdated`. Later releases may add others."}
         detail: {type: string}
         remedy: {type: string, description: The step that ends the state. Commands stand between backticks.}
         subjects: {type: array, maxItems: 200, items: {type: string}, description: The definitions or settings that are in this state.}

@@ -101,7 +101,7 @@ class HttpAuditorTest {
             "/v1/(logins.*|me/logins/.*|session.*|providers/.name./test)|/oauth/.*",
             // The step commits an entry of its own.
             "/v1/(audit/(erasures|retention)|people/.id.(/enable)?|me/connections/.server.|me/clients/.id."
-                + "|me/authorization|cluster/upgrade/finalize|dead-letters/.id./resend|.*/corrections)",
+                + "|me/authorization|cluster/(upgrade/finalize|retention)|dead-letters/.id./resend|.*/corrections)",
             // The catalog commits the request's entry, but the request can have further steps.
             "/v1/(crews|mcp-servers|openapi-services)/.name.(/accept)?|/v1/agents/.name./rollback");
     assertThat(TestHttpServer.routes())

@@ -99,6 +99,7 @@ class QueuedRequestsTest {
             dependencies.models(),
             dependencies.directCalls(),
             dependencies.upgrade(),
+            dependencies.retention(),
             dependencies.externalResources(),
             () -> {
               measured.countDown();

@@ -11,6 +11,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.audit.GateCommand;
+import io.signalbox.protocol.audit.GatewayRetention;
 import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.cluster.ClusterUpgrade;
 import io.signalbox.protocol.cluster.FormatLevel;
@@ -30,6 +31,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -129,10 +131,29 @@ final class TestHttpServer {
         TestResourceKinds.NO_MODELS,
         DirectModelCalls.NONE,
         new FinalizedUpgrade(),
+        new EmptyDatabase(),
         (_, _) -> Set.of(),
         () -> Duration.ZERO,
         () -> false,
         List::of);
+  }
+
+  /** A stand-in for a database that holds nothing. */
+  private record EmptyDatabase() implements GatewayRetention {
+    private static final Times TIMES = new Times("forever", Map.of(), Map.of());
+
+    @Override
+    public Growth measure() {
+      return new Growth(0, Optional.empty(), Optional.empty(), false, TIMES);
+    }
+
+    @Override
+    public Effect preview(Optional<Duration> keep) {
+      return new Effect(TIMES, 0, 0, false);
+    }
+
+    @Override
+    public void choose(Optional<Duration> keep, String tenant, String by) {}
   }
 
   /** A stand-in for a cluster that has nothing to finalize. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.RetentionTimes;
 import io.signalbox.cli.ServerCommand;
 import java.util.Optional;
 import picocli.CommandLine;
@@ -25,40 +26,23 @@ public final class RetentionCommand extends ServerCommand {
     JsonNode answer =
         time.isEmpty()
             ? client.get(PATH)
-            : client.put(PATH, CliJson.object().put("modelCalls", parse(time.get())));
+            : client.put(
+                PATH, CliJson.object().put("modelCalls", RetentionTimes.parse(time.get())));
     if (isJsonOutput()) {
       printJson(answer);
       return 0;
     }
     out.println(
         answer.has("modelCalls")
-            ? "Model calls are kept " + describe(answer.path("modelCalls")) + "."
+            ? "Model calls are kept " + RetentionTimes.describe(answer.path("modelCalls")) + "."
             : "No retention time has been chosen. Choose one, as in `signalbox retention 90d`.");
     for (var it : answer.path("configured").properties()) {
-      String keep = describe(it.getValue());
+      String keep = RetentionTimes.describe(it.getValue());
       out.println("The gateway's settings keep %s calls %s at most.".formatted(it.getKey(), keep));
     }
     JsonNode backlog = answer.path("backlog");
     String more = backlog.path("more").asBoolean() ? " or more" : "";
     out.println("Expired calls that await deletion: " + backlog.path("count").asLong() + more);
     return 0;
-  }
-
-  /** Only days are abbreviated, because 6m could mean minutes or months. */
-  private static String parse(String time) throws CliException {
-    if (!time.matches("\\d+d|forever|P.+")) {
-      throw CliException.local(
-          "\"" + time + "\" is not a retention time.",
-          "Give days such as 90d, an ISO 8601 duration such as PT12H, or forever.");
-    }
-    return time.replaceFirst("^(\\d+)d$", "P$1D");
-  }
-
-  private static String describe(JsonNode keep) {
-    return switch (keep.asText()) {
-      case "forever" -> "forever";
-      case "P1D" -> "for 1 day";
-      default -> "for " + keep.asText().replaceFirst("^P(\\d+)D$", "$1 days");
-    };
   }
 }

@@ -58,7 +58,8 @@ class AuditFeedGapsTest {
                   empty(),
                   empty(),
                   empty(),
-                  Optional.of(Duration.ofDays(400)))));
+                  Optional.of(Duration.ofDays(400)),
+                  0)));
   private Optional<String> cursor = empty();
 
   @Test

@@ -26,7 +26,8 @@ class ExpiredRunsTest {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
-          Optional.of(Duration.ofDays(400)));
+          Optional.of(Duration.ofDays(400)),
+          0);
 
   /** All that ended before July is archived; what ended in the first quarter is elsewhere. */
   @BeforeAll

@@ -21,7 +21,7 @@ public final class PermissionActions {
           Map.entry("affected-run", "dismiss"),
           Map.entry("approval", "decide claim delegations"),
           Map.entry("audit", "erasures keys"),
-          Map.entry("cluster", "drain finalize"),
+          Map.entry("cluster", "drain finalize retention"),
           Map.entry("dead-letter", "resend"),
           Map.entry("incident", "search"),
           Map.entry("key", "rotate"),

@@ -4,7 +4,6 @@ import static io.signalbox.protocol.support.concurrent.Blocking.join;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Range;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -59,8 +58,6 @@ public record AuditRoutes(
     ModuleClients modules, AuditArchive archive, ValueEraser values, InstantSource clock) {
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration DEFAULT_REPORT_PERIOD = Duration.ofDays(30);
-  private static final Range<Duration> RETENTION_TIMES =
-      Range.closed(Duration.ofSeconds(1), Duration.ofDays(36_500));
   private static final Duration HEARTBEAT = Duration.ofSeconds(20);
   private static final ContentType NDJSON =
       ContentTypes.create(MediaTypes.applicationBinary("x-ndjson", true));
@@ -262,16 +259,8 @@ public record AuditRoutes(
   }
 
   private ApiResponse chooseRetention(ApiCall call) {
-    // An ignored parameter such as dryRun would let a trial delete calls.
-    if (call.request().getUri().rawQueryString().isPresent()) {
-      throw ProblemException.invalid("This request takes no query parameters. Remove them.");
-    }
-    JsonFieldReader fields = JsonFieldReader.of(call.json());
-    boolean isForever = fields.requiredText("modelCalls").equals(CallRetention.FOREVER);
-    Optional<Duration> keep = isForever ? Optional.empty() : fields.duration("modelCalls");
-    if (keep.filter(it -> !RETENTION_TIMES.contains(it)).isPresent()) {
-      fields.addError("modelCalls", "must be between PT1S and P36500D, or forever");
-    }
+    JsonFieldReader fields = RetentionRequest.open(call);
+    Optional<Duration> keep = RetentionRequest.readTime(fields, "modelCalls");
     fields.validate();
     return retention(archive.retention().choose(call.tenant(), keep, call.caller().id()));
   }

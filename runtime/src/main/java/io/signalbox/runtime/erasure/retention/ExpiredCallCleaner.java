@@ -39,7 +39,7 @@ public record ExpiredCallCleaner(
 
   /** Once a hold or a longer time has been confirmed, no batch is under way that ignores it. */
   private static final String BEGIN_BATCH =
-      "set local statement_timeout = '60s'; set local work_mem = '64MB'; lock table legal_hold, call_retention in share mode";
+      "set local statement_timeout = '60s'; set local work_mem = '64MB'; lock table legal_hold, call_retention, gateway_retention in share mode";
 
   /** The source of a lifecycle event ends with the tenant, and its subject is the run. */
   private static final String DELETE_COPIES =
@@ -75,7 +75,10 @@ public record ExpiredCallCleaner(
     database.callOrRefuse(StoppedWriters::prune);
     Deque<Progress> pending = new ArrayDeque<>();
     for (CallRetentionRule rule :
-        database.callOrRefuse(it -> CallRetentionRule.findAll(it, settings))) {
+        database.callOrRefuse(
+            it ->
+                CallRetentionRule.findAll(
+                    it, PostgresGatewayRetention.findEffective(it, settings)))) {
       pending.add(new Progress(rule, Optional.empty(), FIRST_BATCH_FACTOR * settings.batch()));
     }
     while (!pending.isEmpty() && mayContinue.getAsBoolean()) {
@@ -102,7 +105,8 @@ public record ExpiredCallCleaner(
     CallRetentionRule rule = progress.rule();
     Sql.execute(connection, BEGIN_BATCH);
     Sql.forceIndexScans(connection);
-    if (!CallRetentionRule.find(connection, settings, rule.tenant()).contains(rule)) {
+    RetentionSettings effective = PostgresGatewayRetention.findEffective(connection, settings);
+    if (!CallRetentionRule.find(connection, effective, rule.tenant()).contains(rule)) {
       return Optional.empty();
     }
     long start = System.nanoTime();

@@ -30,13 +30,15 @@ public record PostgresCallRetention(Database database, RetentionSettings setting
     return database.call(
         connection -> {
           ObjectNode json = describeChoice(connection, tenant);
+          RetentionSettings effective =
+              PostgresGatewayRetention.findEffective(connection, settings);
           ObjectNode configured = json.putObject("configured");
           for (String status : RetentionSettings.STATUSES) {
-            settings
+            effective
                 .keepModelCalls(status)
                 .ifPresent(it -> configured.put(status, format(Optional.of(it))));
           }
-          List<CallRetentionRule> rules = CallRetentionRule.find(connection, settings, tenant);
+          List<CallRetentionRule> rules = CallRetentionRule.find(connection, effective, tenant);
           return json.set("backlog", Json.tree(CallRetentionRule.backlog(connection, rules)));
         });
   }
@@ -71,7 +73,7 @@ public record PostgresCallRetention(Database database, RetentionSettings setting
         .thenCompose(_ -> describe(tenant));
   }
 
-  private static String format(Optional<Duration> keep) {
+  static String format(Optional<Duration> keep) {
     return keep.map(
             it -> it.equals(Duration.ofDays(it.toDays())) ? "P" + it.toDays() + "D" : it.toString())
         .orElse(FOREVER);

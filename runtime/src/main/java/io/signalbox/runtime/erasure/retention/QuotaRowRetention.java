@@ -19,7 +19,8 @@ public record QuotaRowRetention(RetentionSettings settings) implements QuotaJour
     if (Sql.exists(connection, anyHold, tenant)) {
       return Optional.empty();
     }
-    return CallRetentionRule.find(connection, settings, tenant).stream()
+    RetentionSettings effective = PostgresGatewayRetention.findEffective(connection, settings);
+    return CallRetentionRule.find(connection, effective, tenant).stream()
         .filter(it -> it.status().equals(RunStatus.COMPLETED.text()))
         .map(CallRetentionRule::keep)
         .findFirst();

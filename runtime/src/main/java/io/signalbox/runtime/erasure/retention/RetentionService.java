@@ -125,8 +125,8 @@ public final class RetentionService {
     expire(
         interval,
         () -> {
-          settings.idleSessions().ifPresent(idle::deleteSessions);
-          settings.idleConversations().ifPresent(idle::deleteConversations);
+          findEffective().idleSessions().ifPresent(idle::deleteSessions);
+          findEffective().idleConversations().ifPresent(idle::deleteConversations);
           return interval;
         });
     if (settings.actionIdentities().isPresent()) {
@@ -180,6 +180,26 @@ public final class RetentionService {
     var rewrapping = batches(BackgroundLoops.NEVER, it -> keys.rewrap(it, batch) > 0);
     loops.repeat(PURGE_INTERVAL, PRUNE_INTERVAL, FAILED, rewrapping);
     loops.repeat(Duration.ZERO, MEASURE_INTERVAL, FAILED, this::measureBacklog);
+    var growth = new PostgresGatewayRetention(database, settings);
+    loops.repeat(
+        Duration.ZERO, MEASURE_INTERVAL, FAILED, election.whenDue(everyMinute(growth::sample)));
+    loops.repeat(Duration.ZERO, MEASURE_INTERVAL, FAILED, everyMinute(growth::publish));
+  }
+
+  private static PacedRound everyMinute(Runnable task) {
+    return () -> {
+      task.run();
+      return MEASURE_INTERVAL;
+    };
+  }
+
+  /** An operator can change the time on any node, so each round reads it again. */
+  private RetentionSettings findEffective() {
+    return database.callOrRefuse(this::findEffective);
+  }
+
+  private RetentionSettings findEffective(Connection connection) throws SQLException {
+    return PostgresGatewayRetention.findEffective(connection, settings);
   }
 
   private void purge(String name, PacedRound round, String... dueQueries) {
@@ -193,7 +213,7 @@ public final class RetentionService {
   }
 
   private boolean cleanThreads(Connection connection) throws SQLException {
-    var keep = settings.keepCompleted().filter(_ -> !NodeClock.SOURCE.hasJumped());
+    var keep = findEffective(connection).keepCompleted().filter(_ -> !NodeClock.SOURCE.hasJumped());
     return new ThreadCleaner(keys, keep).cleanBatch(connection);
   }
 
@@ -202,8 +222,10 @@ public final class RetentionService {
   }
 
   private Duration measureBacklog() {
-    publish("runs", it -> ExpiredRunFinder.backlog(it, settings));
-    publish("calls", it -> CallRetentionRule.backlog(it, CallRetentionRule.findAll(it, settings)));
+    publish("runs", it -> ExpiredRunFinder.backlog(it, findEffective(it)));
+    publish(
+        "calls",
+        it -> CallRetentionRule.backlog(it, CallRetentionRule.findAll(it, findEffective(it))));
     return MEASURE_INTERVAL;
   }
 
@@ -228,7 +250,7 @@ public final class RetentionService {
    */
   private boolean deleteExpiredRuns() {
     List<ExpiredRunFinder.ExpiredRun> runs =
-        database.callOrRefuse(it -> ExpiredRunFinder.find(it, settings));
+        database.callOrRefuse(it -> ExpiredRunFinder.find(it, findEffective(it)));
     for (List<ExpiredRunFinder.ExpiredRun> group : Lists.partition(runs, MAX_DELETIONS_IN_FLIGHT)) {
       List<CompletionStage<Boolean>> replies = group.stream().map(this::delete).toList();
       replies.forEach(Blocking::await);

@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param idleSessions how long an unused named session is kept; forever if absent
  * @param idleConversations how long an unused conversation is kept; forever if absent
  * @param actionIdentities how long an action's identity outlives its run; forever if absent
+ * @param largeDatabase the size in bytes from which growth without a retention time is unsafe
  */
 public record RetentionSettings(
     Duration checkEvery,
@@ -27,7 +28,8 @@ public record RetentionSettings(
     Optional<Duration> archiveAfter,
     Optional<Duration> idleSessions,
     Optional<Duration> idleConversations,
-    Optional<Duration> actionIdentities) {
+    Optional<Duration> actionIdentities,
+    long largeDatabase) {
   static final List<String> STATUSES = List.of("completed", "faulted", "cancelled");
 
   /**
@@ -70,7 +72,8 @@ public record RetentionSettings(
             .map(it -> it.getDuration("archive-after")),
         period(retention, "idle-sessions"),
         period(retention, "idle-conversations"),
-        period(retention, "action-identities"));
+        period(retention, "action-identities"),
+        retention.getBytes("large-database"));
   }
 
   private static Optional<Duration> period(Config retention, String key) {
@@ -95,6 +98,29 @@ public record RetentionSettings(
     }
   }
 
+  /**
+   * Applies a time to the runs, sessions and conversations that these settings keep forever. A
+   * namespace keeps its own rules, so it stays exempt if they say so.
+   */
+  RetentionSettings withFallback(Optional<Duration> keep) {
+    if (keep.isEmpty()) {
+      return this;
+    }
+    List<Rule> all = new ArrayList<>(rules);
+    STATUSES.stream()
+        .filter(status -> keepRuns(status).isEmpty())
+        .forEach(status -> all.add(new Rule(Optional.empty(), status, keep)));
+    return new RetentionSettings(
+        checkEvery,
+        batch,
+        all,
+        archiveAfter,
+        idleSessions.or(() -> keep),
+        idleConversations.or(() -> keep),
+        actionIdentities,
+        largeDatabase);
+  }
+
   /** Returns the namespaces that have their own rule for this status. */
   List<String> namespacesWithRule(String status) {
     var ofStatus = rules.stream().filter(rule -> rule.status().equals(status));
@@ -115,8 +141,13 @@ public record RetentionSettings(
 
   /** Returns how long completed runs are kept in a namespace without a rule of its own. */
   Optional<Duration> keepCompleted() {
+    return keepRuns("completed");
+  }
+
+  /** Returns how long runs with this status are kept in a namespace without a rule of its own. */
+  Optional<Duration> keepRuns(String status) {
     return rules.stream()
-        .filter(rule -> rule.namespace().isEmpty() && rule.status().equals("completed"))
+        .filter(rule -> rule.namespace().isEmpty() && rule.status().equals(status))
         .findFirst()
         .flatMap(Rule::keep);
   }

@@ -159,7 +159,8 @@ public record ThreadCleaner(ContentKeyStore keys, Optional<Duration> keepWithout
       (select min(stored_at) from model_request
         where stored_at > (select checked_until from model_sweep) and stored_at < now() - %s),
       (select min(started_at) from model_call where run is null and started_at
-        < now() - least(%s, (select min(keep_ms) from call_retention)) * interval '1 millisecond'))
+        < now() - least(coalesce(%s, (select keep_ms from gateway_retention)),
+          (select min(keep_ms) from call_retention)) * interval '1 millisecond'))
     """
         .formatted(GRACE, keepWithoutRun.map(it -> Long.toString(it.toMillis())).orElse("null"));
   }

@@ -29,7 +29,22 @@ class RetentionSettingsTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(Duration.ofDays(400))));
+                Optional.of(Duration.ofDays(400)),
+                10_000_000_000L));
+  }
+
+  @Test
+  void anOperatorsTimeReplacesOnlyWhatTheSettingsKeepForever() {
+    Optional<Duration> week = Optional.of(Duration.ofDays(7));
+    RetentionSettings settings =
+        read("keep.faulted = 365 d, idle-sessions = 1 d, namespaces.law.completed = forever");
+    RetentionSettings effective = settings.withFallback(week);
+    assertThat(effective.keepCompleted()).isEqualTo(week);
+    assertThat(effective.idleConversations()).isEqualTo(week);
+    assertThat(effective.keepRuns("faulted")).contains(Duration.ofDays(365));
+    assertThat(effective.idleSessions()).contains(Duration.ofDays(1));
+    assertThat(effective.namespacesWithRule("completed")).containsExactly("law");
+    assertThat(settings.withFallback(Optional.empty())).isEqualTo(settings);
   }
 
   @Test
