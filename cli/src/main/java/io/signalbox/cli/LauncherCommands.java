@@ -35,6 +35,20 @@ final class LauncherCommands {
     return command("data-dir", "Print the folder that holds the local server's admin.key.", DATA);
   }
 
+  static CommandSpec backup() {
+    String summary = "Back up the embedded database, also while the server runs.";
+    String file = "FILE The backup to write. It holds no key, so keep the key files apart from it.";
+    return command(
+        "backup", summary, file, "--force Replace FILE if it exists.", DATA, CONFIG, JSON);
+  }
+
+  static CommandSpec restore() {
+    String summary = "Restore a backup as a frozen copy, into a folder without a database.";
+    String keys = "--keys=DIR The folder with your copies of content.key, audit.key and admin.key.";
+    return command(
+        "restore", summary, "FILE A file from `server backup`.", keys, DATA, CONFIG, JSON);
+  }
+
   static CommandSpec connector() {
     return command(
         "connector",

@@ -76,11 +76,12 @@ final class SignalboxCommand {
   private SignalboxCommand() {
     noun(DemoCommand.class, "Try Signalbox on a sample or on your own repository.");
     noun(LoginCommand.class);
-    group("server", "Start, stop, inspect and upgrade a server.")
+    group("server", "Start, stop, inspect, back up and upgrade a server.")
         .verbs(LauncherCommands.start(), LauncherCommands.stop(), StatusCommand.class)
         .verbs(LauncherCommands.logs(), LauncherCommands.dataDir(), UpgradeCommand.class)
         .verbs(DefaultsCommand.class)
         .verb("retention", ServerRetentionCommand.class)
+        .verbs(LauncherCommands.backup(), LauncherCommands.restore())
         .verb("run", LauncherCommands.serve());
     group("resources", "Apply policies, webhooks (hook, channel) and other resources.")
         .verbs(ApplyCommand.class, DiffCommand.class, ExportCommand.class, DeployCommand.class)

@@ -12,8 +12,9 @@ import java.util.Optional;
  *
  * @param release stops the server and unlocks the folder, if the command has started the server
  */
-record BorrowedDatabase(DatabaseAddress address, Runnable release) implements AutoCloseable {
-  static BorrowedDatabase open(Path data) throws IOException {
+public record BorrowedDatabase(DatabaseAddress address, Runnable release) implements AutoCloseable {
+  /** Connects to the running server, or else starts one. */
+  public static BorrowedDatabase open(Path data) throws IOException {
     Optional<EmbeddedPostgres.ConnectionInfo> running = EmbeddedPostgres.find(data);
     if (running.isPresent()) {
       EmbeddedPostgres.ConnectionInfo it = running.get();
@@ -31,9 +32,13 @@ record BorrowedDatabase(DatabaseAddress address, Runnable release) implements Au
     try {
       RunningPostgres server = EmbeddedPostgres.start(data);
       var address = new DatabaseAddress(server.url(), server.user(), server.password());
+      // The server is no child of this process, so it would outlive an interrupted command.
+      Thread stopper = new Thread(server::close);
+      Runtime.getRuntime().addShutdownHook(stopper);
       return new BorrowedDatabase(
           address,
           () -> {
+            Runtime.getRuntime().removeShutdownHook(stopper);
             server.close();
             lock.close();
           });

@@ -5,12 +5,13 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /** A node's lock on its data folder, which is held for the life of the process. */
-record DataFolderLock(FileLock lock) implements AutoCloseable {
+public record DataFolderLock(FileLock lock) implements AutoCloseable {
   /** Acquires the lock. Fails if another process holds it for the same node index. */
   static DataFolderLock acquire(Path data, int node) throws IOException {
     return tryAcquire(data, node)
@@ -22,8 +23,8 @@ record DataFolderLock(FileLock lock) implements AutoCloseable {
   }
 
   /** Acquires the lock unless a process holds it, in whatever container. */
-  static Optional<DataFolderLock> tryAcquire(Path data, int node) throws IOException {
-    Path file = data.resolve("node-" + node + ".lock");
+  public static Optional<DataFolderLock> tryAcquire(Path data, int node) throws IOException {
+    Path file = file(data, node);
     FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     FileLock lock;
@@ -36,6 +37,20 @@ record DataFolderLock(FileLock lock) implements AutoCloseable {
       channel.close();
     }
     return Optional.ofNullable(lock).map(DataFolderLock::new);
+  }
+
+  /** Returns whether a process holds the lock. It creates no file. */
+  public static boolean isHeld(Path data, int node) throws IOException {
+    if (!Files.exists(file(data, node))) {
+      return false;
+    }
+    Optional<DataFolderLock> free = tryAcquire(data, node);
+    free.ifPresent(DataFolderLock::close);
+    return free.isEmpty();
+  }
+
+  public static Path file(Path data, int node) {
+    return data.resolve("node-" + node + ".lock");
   }
 
   @Override

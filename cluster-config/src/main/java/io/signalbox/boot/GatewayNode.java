@@ -295,6 +295,7 @@ public final class GatewayNode implements AutoCloseable {
         throw failure;
       }
       store.checkMasterKeys(system.settings().config());
+      store.markCopiedFolder(data);
       FormatLevelStore levels =
           FormatLevelStore.start(
               system, store.database(), () -> store.checkUpgrade(system.settings().config()));

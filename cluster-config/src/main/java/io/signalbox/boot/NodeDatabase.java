@@ -20,6 +20,7 @@ import io.signalbox.boot.database.SchemaMigrations;
 import io.signalbox.boot.database.WatchedPool;
 import io.signalbox.boot.database.WriteProbe;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
+import io.signalbox.boot.postgres.FolderIdentity;
 import io.signalbox.boot.postgres.RetryPause;
 import io.signalbox.boot.postgres.RunningPostgres;
 import io.signalbox.protocol.RefusalException;
@@ -145,6 +146,20 @@ final class NodeDatabase implements AutoCloseable {
     } catch (IOException | SQLException e) {
       log.warn("The upgrade check failed.", e);
       throw RefusalException.busy("The upgrade check cannot read the database. Try again.");
+    }
+  }
+
+  /** Marks an embedded database as a copy if its files are not those that a node last used. */
+  void markCopiedFolder(Path data) throws IOException, SQLException {
+    if (contentKey.isEmpty()) {
+      return;
+    }
+    FolderIdentity identity = FolderIdentity.of(data);
+    try (Connection connection = DatabaseSessions.openPatient(address)) {
+      identity.markIfCopied(connection, data);
+    }
+    if (embedded.isPresent()) {
+      identity.renew();
     }
   }
 

@@ -1,6 +1,10 @@
 package io.signalbox.boot.postgres;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -62,12 +66,27 @@ public final class DataFolders {
 
   /** Atomically replaces a file that only its owner can read. */
   static void writeSecret(Path file, String content, PostgresAccount account) throws IOException {
+    writeSecret(file, new ByteArrayInputStream(content.getBytes(StandardCharsets.UTF_8)), account);
+  }
+
+  static void writeSecret(Path file, InputStream content, PostgresAccount account)
+      throws IOException {
     Path tempFile = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(tempFile);
     Files.createFile(tempFile, PosixFilePermissions.asFileAttribute(OWNER_FILE));
-    Files.writeString(tempFile, content, StandardCharsets.UTF_8);
+    try (OutputStream out = Files.newOutputStream(tempFile)) {
+      content.transferTo(out);
+    }
+    sync(tempFile);
     account.takeOwnership(tempFile);
     Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  /** Returns once a file's content, or a folder's list of files, is on the disk. */
+  public static void sync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path)) {
+      channel.force(true);
+    }
   }
 
   /**

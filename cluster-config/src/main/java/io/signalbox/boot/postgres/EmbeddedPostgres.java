@@ -47,6 +47,11 @@ public final class EmbeddedPostgres {
     try (FileChannel channel = openLock(layout);
         FileLock _ = channel.lock()) {
       if (!Files.exists(layout.cluster().resolve("PG_VERSION"))) {
+        if (Files.exists(layout.restoring())) {
+          throw new IOException(
+              "A restore into %s was interrupted. Run `signalbox server restore` again, or delete %s to start with an empty database."
+                  .formatted(data, layout.restoring()));
+        }
         try {
           initialise(layout);
         } catch (IOException e) {

@@ -3,6 +3,7 @@ package io.signalbox.boot.postgres;
 import io.signalbox.protocol.support.platform.Platform;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,6 +77,12 @@ record PostgresAccount(int uid) {
     return isSeparateUser() && owner > 0 ? new PostgresAccount(owner) : this;
   }
 
+  /** Returns the user for whom root creates files in a folder, or else the gateway's own user. */
+  PostgresAccount ownerOf(Path folder) throws IOException {
+    int owner = (int) Files.getAttribute(folder, "unix:uid");
+    return new PostgresAccount(isSeparateUser() && owner > 0 ? owner : -1);
+  }
+
   boolean isSeparateUser() {
     return uid >= 0;
   }
@@ -91,6 +98,11 @@ record PostgresAccount(int uid) {
    * Runs a command and returns its output. If the command fails, the exception contains the output.
    */
   String run(Duration timeout, String... command) throws IOException {
+    return runWithInput("", timeout, command);
+  }
+
+  /** Runs a command with a short text as its standard input, which other users cannot see. */
+  String runWithInput(String input, Duration timeout, String... command) throws IOException {
     Path output = Files.createTempFile("signalbox-postgres", ".out");
     try {
       ProcessBuilder builder = new ProcessBuilder(asThisUser(List.of(command)));
@@ -103,7 +115,9 @@ record PostgresAccount(int uid) {
               .redirectErrorStream(true)
               .redirectOutput(output.toFile())
               .start();
-      process.getOutputStream().close();
+      try (OutputStream stdin = process.getOutputStream()) {
+        stdin.write(input.getBytes(StandardCharsets.UTF_8));
+      }
       if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
         process.destroyForcibly();
         throw new IOException(command[0] + " took longer than " + timeout + ".");

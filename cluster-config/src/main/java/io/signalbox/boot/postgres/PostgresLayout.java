@@ -11,7 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +58,25 @@ record PostgresLayout(
     Path folder = DataFolders.createPrivate(base.resolve("pg"), account);
     var binaries = PostgresBinaries.install(binariesCache(base, account), platform);
     return new PostgresLayout(folder, binaries, account, settings);
+  }
+
+  /** Returns the places in which {@link #of} would find a database. It creates nothing. */
+  static List<Path> findClusters(Path data) throws IOException {
+    Path existing = data.toAbsolutePath();
+    while (!Files.exists(existing)) {
+      existing = Objects.requireNonNull(existing.getParent());
+    }
+    Path real = existing.toRealPath().resolve(existing.relativize(data.toAbsolutePath()));
+    PostgresAccount account = PostgresAccount.current(Platform.current());
+    Path own = data.resolve("pg/data");
+    return account.isSeparateUser() && !DataFolders.isTraversable(real, account.uid())
+        ? List.of(own, SYSTEM_DATA.resolve(digest(real.toString())).resolve("pg/data"))
+        : List.of(own);
+  }
+
+  /** Returns the folder that exists while a backup is being restored. */
+  Path restoring() {
+    return folder.resolve("restoring");
   }
 
   Path cluster() {

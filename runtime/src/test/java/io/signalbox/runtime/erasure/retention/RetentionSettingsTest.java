@@ -37,7 +37,8 @@ class RetentionSettingsTest {
   void anOperatorsTimeReplacesOnlyWhatTheSettingsKeepForever() {
     Optional<Duration> week = Optional.of(Duration.ofDays(7));
     RetentionSettings settings =
-        read("keep.faulted = 365 d, idle-sessions = 1 d, namespaces.law.completed = forever");
+        read(
+            "signalbox.runtime.retention {keep.faulted = 365 d, idle-sessions = 1 d, namespaces.law.completed = forever}");
     RetentionSettings effective = settings.withFallback(week);
     assertThat(effective.keepCompleted()).isEqualTo(week);
     assertThat(effective.idleConversations()).isEqualTo(week);
