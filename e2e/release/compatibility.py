@@ -1,4 +1,4 @@
-"""Runs the journeys of the last release that use only public interfaces, unchanged, against the build of this checkout."""
+"""Runs the journeys of the last release that use only public interfaces, unchanged, against this build, before and after finalizing."""
 
 import argparse
 import io
@@ -20,6 +20,8 @@ PACKAGE = "io.signalbox.journey"
 SOURCES = "e2e/src/test/java/io/signalbox/journey"
 EXCUSES = Path(__file__).with_name("excused-tests.txt")
 WORK = HOME / "target/compatibility"
+#: A journey runs at the format level of the last release, as before finalizing, and at the newest one, as after it.
+PHASES = ("before", "after")
 #: These fixtures start the programs or wait for them. They know internal classes, so they come from the current sources.
 ADAPTERS = {"ChildJvm", "CliSession", "Eventually", "LiveGateway", "LiveNodes", "SerializingMailbox", "TestDistribution"}
 #: Journeys use these classes to build requests, stand-ins and databases. Any other class of the product makes a journey internal.
@@ -41,6 +43,7 @@ class Excuse:
 
     expected: str
     may_pass: bool
+    phases: tuple[str, ...]
 
     def covers(self, case: Case) -> bool:
         return case.outcome == "failed" and _one_line(self.expected) in _one_line(case.message)
@@ -95,12 +98,12 @@ def journey_of(test: str) -> str:
 
 
 def parse_excuses(text: str, journeys: Collection[str]) -> dict[str, Excuse]:
-    """A question mark after the name of a test says that it fails only sometimes."""
+    """A question mark after the name of a test says that it fails only sometimes, and @before or @after only in that phase."""
     excused = {}
     for line in text.splitlines():
         if not line.strip() or line.startswith("#"):
             continue
-        if not (match := re.fullmatch(r"([\w$]+#\w+(?:\[\d+\])*)(\?)? `(\S.*?)`: \S.*", line)):
+        if not (match := re.fullmatch(r"([\w$]+#\w+(?:\[\d+\])*)(\?)?(?:@(before|after))? `(\S.*?)`: \S.*", line)):
             raise CheckError(
                 f'A line of {EXCUSES.name} must have the form "Class#method `part of the message`: reason", but one is {line!r}.'
             )
@@ -108,8 +111,12 @@ def parse_excuses(text: str, journeys: Collection[str]) -> dict[str, Excuse]:
             raise CheckError(f"{match[1]} belongs to no selected journey. Delete its line from {EXCUSES.name}.")
         if match[1] in excused:
             raise CheckError(f"{match[1]} has two lines in {EXCUSES.name}. Delete one.")
-        excused[match[1]] = Excuse(match[3], may_pass=bool(match[2]))
+        excused[match[1]] = Excuse(match[4], may_pass=bool(match[2]), phases=(match[3],) if match[3] else PHASES)
     return excused
+
+
+def excuses_in(phase: str, excused: Mapping[str, Excuse]) -> dict[str, Excuse]:
+    return {test: it for test, it in excused.items() if phase in it.phases}
 
 
 def find_failures(cases: list[Case], excused: Mapping[str, Excuse], journeys: Collection[str]) -> list[str]:
@@ -151,13 +158,14 @@ def compile_journeys(module: Path, classes: set[str]) -> str:
     return class_path
 
 
-def run_journeys(module: Path, class_path: str, journeys: list[str]) -> list[Case]:
-    reports, queue, log = WORK / "reports", WORK / "queue", WORK / "test.log"
+def run_journeys(module: Path, class_path: str, journeys: list[str], phase: str) -> list[Case]:
+    reports, queue, log = WORK / f"reports-{phase}", WORK / "queue", WORK / f"test-{phase}.log"
     shutil.rmtree(reports, ignore_errors=True)
     queue.write_text("".join(f"{reports.name} {PACKAGE}.{it} any() | none()\n" for it in journeys))
     java = [f"{os.environ['JAVA_HOME']}/bin/java", f"@{HOME}/e2e/jvm.options", "-Djunit.jupiter.execution.timeout.default=20m"]
-    command = [*java, "-cp", class_path, "io.signalbox.runner.TestWorker", str(queue), str(WORK)]
-    print(f"The complete output is in {log}.", flush=True)
+    finalized = f"-Dtests.finalized={str(phase == 'after').lower()}"
+    command = [*java, finalized, "-cp", class_path, "io.signalbox.runner.TestWorker", str(queue), str(WORK)]
+    print(f"The journeys run {phase} finalizing. The complete output is in {log}.", flush=True)
     with subprocess.Popen(command, cwd=module, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as worker, log.open("wb", 0) as output:
         for line in worker.stdout or ():
             output.write(line)
@@ -166,11 +174,23 @@ def run_journeys(module: Path, class_path: str, journeys: list[str]) -> list[Cas
     return read_cases(reports / f"TEST-{PACKAGE}.{it}.xml" for it in journeys)
 
 
+def report(phase: str, cases: list[Case], excused: Mapping[str, Excuse], journeys: Collection[str]) -> int:
+    """Prints the result of one phase, and returns its exit code."""
+    failures = find_failures(cases, excused, journeys)
+    skipped = [f"{it.name} was skipped." for it in cases if it.outcome == "skipped"]
+    expected = [f"{it.name} failed and is excused." for it in cases if it.name in excused and excused[it.name].covers(it)]
+    passed = sum(it.outcome == "passed" and it.name not in excused for it in cases)
+    total = f"{phase.capitalize()} finalizing: {passed} passed, {len(failures)} failed, {len(skipped)} skipped"
+    print(*expected, *skipped, *failures, total, sep="\n", flush=True)
+    return 1 if failures else EXIT_SKIPPED if skipped else 0
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(prog="signalbox test --compatibility", description=__doc__)
     parser.add_argument("journeys", nargs="*", metavar="JOURNEY", help="Run only this class.")
     parser.add_argument("--list", action="store_true", help="List the journeys, with the reason for each that is left out.")
     parser.add_argument("--compile", action="store_true", help="Compile the journeys against this build, and run none.")
+    parser.add_argument("--only", choices=PHASES, help="Run the journeys only before or only after finalizing.")
     options = parser.parse_intermixed_args()
     sources = released_sources()
     selected, omitted = select_journeys(sources)
@@ -190,13 +210,9 @@ def main() -> int:
     print(f"Compiled {len(journeys)} of them against this build.", flush=True)
     if options.compile:
         return 0
-    cases = run_journeys(module, class_path, journeys)
-    failures = find_failures(cases, excused, journeys)
-    skipped = [f"{it.name} was skipped." for it in cases if it.outcome == "skipped"]
-    expected = [f"{it.name} failed and is excused." for it in cases if it.name in excused and excused[it.name].covers(it)]
-    passed = sum(it.outcome == "passed" and it.name not in excused for it in cases)
-    print(*expected, *skipped, *failures, f"{passed} passed, {len(failures)} failed, {len(skipped)} skipped", sep="\n")
-    return 1 if failures else EXIT_SKIPPED if skipped else 0
+    phases = [options.only] if options.only else PHASES
+    codes = {report(it, run_journeys(module, class_path, journeys, it), excuses_in(it, excused), journeys) for it in phases}
+    return min(codes - {0}, default=0)
 
 
 if __name__ == "__main__":

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from changes import Watch, only
-from compatibility import EXCUSES, released_sources, select_journeys
+from compatibility import EXCUSES, PHASES, released_sources, select_journeys
 from repository import LAST_RELEASE_FILE, Commit, digest
 
 TEST = "./signalbox test"
@@ -65,7 +65,9 @@ def compatibility_stages(journeys: list[str]) -> Iterator[Stage]:
     for number, start in enumerate(range(0, len(journeys), JOURNEYS_PER_STAGE), 1):
         names = journeys[start : start + JOURNEYS_PER_STAGE]
         excuses = Watch("One of its excuses", (EXCUSES.name,), only(rf"^(?:{'|'.join(names)})[#$].*"))
-        yield Stage(f"compatibility/{number}", f"{TEST} --compatibility {' '.join(names)}", reports=(), watches=(RELEASE, excuses))
+        for phase in PHASES:
+            command = f"{TEST} --compatibility --only {phase} {' '.join(names)}"
+            yield Stage(f"compatibility/{phase}-{number}", command, reports=(), watches=(RELEASE, excuses))
 
 
 def simulations(commit: Commit) -> Iterator[Stage]:

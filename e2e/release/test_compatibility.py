@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 from changes import FORMAT_LEVEL, FOUNDATIONS
-from compatibility import find_failures, parse_excuses, released_sources, select_journeys
+from compatibility import PHASES, excuses_in, find_failures, parse_excuses, released_sources, select_journeys
 from reports import Case, read_cases
 from repository import HOME, LAST_RELEASE, CheckError, Commit
 from stages import RELEASE, plan
@@ -59,6 +59,12 @@ def test_an_excused_test_must_exist_and_may_pass_only_with_a_question_mark(mark:
     assert [it.partition(".")[0] for it in failures] == (["A#pays is excused, but did not fail"] if is_stale else [])
 
 
+@pytest.mark.parametrize(("mark", "failing"), [("", []), ("@after", ["before"]), ("?@before", ["after"])])
+def test_an_excuse_for_one_phase_does_not_cover_the_other(mark: str, failing: list[str]) -> None:
+    excused, cases = parse_excuses(f"A#pays{mark} `was: 1`: It paid twice.", ["A"]), [Case("A#pays", "failed", "It was: 1")]
+    assert [it for it in PHASES if find_failures(cases, excuses_in(it, excused), ["A"])] == failing
+
+
 @pytest.mark.parametrize(
     "text",
     [
@@ -68,6 +74,7 @@ def test_an_excused_test_must_exist_and_may_pass_only_with_a_question_mark(mark:
         "A#pays `1`: ",
         "A `1`: Why.",
         "A#* `1`: Why.",
+        "A#pays@13 `1`: Why.",
         "B#pays `1`: Why.",
         "A#pays `1`: Why.\n" * 2,
     ],

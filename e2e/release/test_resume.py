@@ -270,9 +270,9 @@ FAULTS, EXCUSES = "bench/planted-faults", "e2e/release/excused-tests.txt"
     [
         (f"{FAULTS}/first.patch", "2", "planted/first"),
         (f"{FAULTS}/third.patch", "1", "planted/third"),
-        (EXCUSES, "J8#pays `1`: It paid twice.", "compatibility/2"),
+        (EXCUSES, "J8#pays `1`: It paid twice.", "compatibility/before-2 compatibility/after-2"),
         (EXCUSES, "# A comment", ""),
-        ("e2e/release/last-release.txt", "2", "compatibility/1 compatibility/2"),
+        ("e2e/release/last-release.txt", "2", "compatibility/before-1 compatibility/after-1 compatibility/before-2 compatibility/after-2"),
     ],
 )
 def test_a_patch_or_an_excuse_repeats_only_its_own_stage(project: Project, path: str, text: str, repeated: str) -> None:

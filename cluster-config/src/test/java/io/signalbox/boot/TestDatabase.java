@@ -2,10 +2,13 @@ package io.signalbox.boot;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.List;
@@ -23,6 +26,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class TestDatabase implements BeforeAllCallback, AfterAllCallback {
   private static final AtomicInteger COUNT = new AtomicInteger();
+
+  /**
+   * With {@code -Dtests.finalized=false}, a gateway runs as it does between upgrade and finalizing.
+   */
+  public static final boolean IS_FINALIZED =
+      Boolean.parseBoolean(System.getProperty("tests.finalized", "true"));
 
   private final String name =
       "test_" + ProcessHandle.current().pid() + "_" + COUNT.incrementAndGet();
@@ -55,6 +64,22 @@ public final class TestDatabase implements BeforeAllCallback, AfterAllCallback {
     pool.setPassword(password());
     pool.setMaximumPoolSize(8);
     pool.setMinimumIdle(0);
+    if (!IS_FINALIZED) {
+      keepLastReleasesLevel();
+    }
+  }
+
+  /** A node gives an unused database the newest level, so this one gets a deleted definition. */
+  public void keepLastReleasesLevel() throws SQLException {
+    try (Connection connection = pool.getConnection()) {
+      Sql.update(connection, "update format_level set level = ?", FormatLevel.OLDEST);
+      Sql.update(
+          connection,
+          """
+          insert into resource (tenant, kind, namespace, name, version, digest, body, source, deleted_at)
+          values ('last-release', 'tool', '', 'deleted', '1', '', '{}', '', now())
+          """);
+    }
   }
 
   @Override

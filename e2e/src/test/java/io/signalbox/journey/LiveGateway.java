@@ -1,16 +1,21 @@
 package io.signalbox.journey;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.config.ConfigLoader;
 import io.signalbox.boot.config.ServerArguments;
+import io.signalbox.boot.database.StoredFormatCheck;
 import io.signalbox.extension.ExtensionRegistry;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.testing.TestTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,6 +114,11 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
     LiveNodes gateway = LiveNodes.start(layout, data, address(database), settings, extensions);
     open.addFirst(gateway);
     gateway.ready().toCompletableFuture().get(TestTime.scale(60), TimeUnit.SECONDS);
+    try (Connection connection = database.database().pool().getConnection()) {
+      assertThat(StoredFormatCheck.readLevel(connection))
+          .as("The format level")
+          .isEqualTo(TestDatabase.IS_FINALIZED ? FormatLevel.NEWEST : FormatLevel.OLDEST);
+    }
     client = new Client(gateway.address(), key(data));
     clients = gateway.addresses().stream().map(it -> new Client(it, client.key())).toList();
     routes = gateway.front().routes().toCompletableFuture().getNow(List.of());
