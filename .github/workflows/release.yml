@@ -155,4 +155,6 @@ jobs:
           GH_REPO: ${{ github.repository }}
         run: |
           sha256sum signalbox-* >SHA256SUMS
-          gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md." ./*
+          version=${GITHUB_REF_NAME#v}
+          notes=$GITHUB_SERVER_URL/$GH_REPO/blob/$GITHUB_REF_NAME/docs/releases/${version%.*}.md
+          gh release create "$GITHUB_REF_NAME" --verify-tag --notes "Read the [release notes]($notes) before you upgrade." ./*

@@ -47,7 +47,7 @@ export function Suspect({ problem: { suspect, diff } }: { problem: ProblemDetail
         ))
       ) : suspect.kind === 'release' ? (
         <p>
-          The manual lists its changes of behaviour in <code>docs/reference/changed-behaviour.md</code>.
+          Its notes in <code>docs/releases</code> list its changes of behaviour.
         </p>
       ) : (
         <p>The content of this change is not available to you.</p>

@@ -104,6 +104,8 @@ final class UpgradeCommand extends ServerCommand {
       addCheck(client, before);
       if (!isJsonOutput()) {
         printCheck(before.path("check"), out);
+      } else if (!yes) {
+        printCheck(before.path("check"), TerminalWriter.standardError());
       }
       if (!yes) {
         confirm(before);

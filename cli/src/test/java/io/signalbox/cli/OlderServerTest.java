@@ -40,6 +40,10 @@ class OlderServerTest {
       assertThat(cli.run("server", "upgrade").out()).contains("is not finalized");
       System.setIn(new ByteArrayInputStream("n\n".getBytes(StandardCharsets.UTF_8)));
       assertThat(cli.run("server", "upgrade", "finalize").err()).contains("was not finalized");
+      System.setIn(new ByteArrayInputStream("n\n".getBytes(StandardCharsets.UTF_8)));
+      var asJson = cli.run("server", "upgrade", "finalize", "--json");
+      assertThat(asJson.err()).contains("has not checked the upgrade");
+      assertThat(asJson.out()).doesNotContain("has not checked the upgrade");
       assertThat(cli.run("server", "upgrade", "finalize", "--yes").out())
           .contains("is at format level 13");
     } finally {

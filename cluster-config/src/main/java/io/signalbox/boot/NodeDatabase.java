@@ -141,7 +141,7 @@ final class NodeDatabase implements AutoCloseable {
   /** Runs the upgrade check on a connection of its own, because it can take long. */
   UpgradeReport checkUpgrade(Config config) {
     try (Connection connection = DatabaseSessions.openPatient(address)) {
-      return UpgradeInspector.inspect(connection, config);
+      return UpgradeInspector.inspect(connection, config, System.getenv());
     } catch (IOException | SQLException e) {
       log.warn("The upgrade check failed.", e);
       throw RefusalException.busy("The upgrade check cannot read the database. Try again.");

@@ -69,7 +69,7 @@ public final class UpgradeCheckCommand {
     try {
       Config config = ConfigLoader.load(arguments, environment, GatewayNode::validateSettings);
       LoggingSetup.hide(config);
-      return checkDatabase(config);
+      return checkDatabase(config, environment);
     } catch (InvalidConfigurationException e) {
       List<String> errors = String.valueOf(e.getMessage()).lines().toList();
       return new UpgradeReport(
@@ -78,11 +78,11 @@ public final class UpgradeCheckCommand {
     }
   }
 
-  private static UpgradeReport checkDatabase(Config config)
+  private static UpgradeReport checkDatabase(Config config, Map<String, String> environment)
       throws IOException, SQLException, InvalidConfigurationException {
     BootSettings settings = BootSettings.from(config);
     if (!settings.database().url().isBlank()) {
-      return checkAt(DatabaseAddress.parse(settings.database()), config);
+      return checkAt(DatabaseAddress.parse(settings.database()), config, environment);
     }
     if (!EmbeddedPostgres.exists(settings.data())) {
       throw new IOException(
@@ -90,14 +90,15 @@ public final class UpgradeCheckCommand {
               .formatted(settings.data()));
     }
     try (BorrowedDatabase database = BorrowedDatabase.open(settings.data())) {
-      return checkAt(database.address(), config);
+      return checkAt(database.address(), config, environment);
     }
   }
 
-  private static UpgradeReport checkAt(DatabaseAddress address, Config config)
+  private static UpgradeReport checkAt(
+      DatabaseAddress address, Config config, Map<String, String> environment)
       throws IOException, SQLException {
     try (Connection connection = DatabaseSessions.openPatient(address)) {
-      return UpgradeInspector.inspect(connection, config);
+      return UpgradeInspector.inspect(connection, config, environment);
     }
   }
 

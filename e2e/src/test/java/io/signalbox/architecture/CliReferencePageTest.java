@@ -64,7 +64,7 @@ final class CliReferencePageTest {
     List<String> found = new ArrayList<>();
     for (Path file :
         SourceFiles.files(root, "java", "md", "conf", "yaml", "sh", "py", "ts", "tsx")) {
-      if (root.relativize(file).toString().matches("CHANGELOG.md|.*/tests?/.*")) {
+      if (root.relativize(file).toString().matches(".*/tests?/.*")) {
         continue;
       }
       List<String> words = matches("signalbox ([a-z][\\w/-]*)", Files.readString(file));

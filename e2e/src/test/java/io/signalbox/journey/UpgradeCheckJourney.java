@@ -6,19 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.boot.UpgradeCheckCommand;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
 import io.signalbox.boot.postgres.RunningPostgres;
 import io.signalbox.testing.TestTime;
-import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -55,9 +51,9 @@ class UpgradeCheckJourney {
   void anOrdinaryGatewayNeedsNothingUntilItsSettingsChangeTheirMeaning() throws Exception {
     restore("format-8");
 
-    assertThat(check("").expect(1))
+    assertThat(session().check("").expect(1))
         .contains("no way back", "format level 8 becomes 12", "cannot see");
-    assertThat(findings(CHANGED_SETTINGS))
+    assertThat(session().findings(CHANGED_SETTINGS))
         .containsExactly(
             RISES_FROM_8,
             "proxy_applies_to_commands: HTTP_PROXY is 127.0.0.1:1",
@@ -69,8 +65,8 @@ class UpgradeCheckJourney {
         signalbox.outbound.no-proxy = gateway.test
         signalbox.runtime.notifications.public-url = "http://gateway.test"
         """;
-    assertThat(findings(PROXY + exempt)).containsExactly(RISES_FROM_8);
-    assertThat(findings("signalbox.http.prot = 1"))
+    assertThat(session().findings(PROXY + exempt)).containsExactly(RISES_FROM_8);
+    assertThat(session().findings("signalbox.http.prot = 1"))
         .singleElement()
         .asString()
         .startsWith("setting_invalid: signalbox.http.prot");
@@ -82,7 +78,7 @@ class UpgradeCheckJourney {
     sql(Files.readString(RELEASED.resolve("programs-0.5.sql")));
     Map<String, String> before = DatabaseDump.everything(DATABASE);
 
-    assertThat(findings(PROXY))
+    assertThat(session().findings(PROXY))
         .containsExactly(
             """
             format_level_rises: format level 8 becomes 12
@@ -120,9 +116,9 @@ class UpgradeCheckJourney {
       admin.send("DELETE", "/v1/freezes/database-copy", "").expect(204);
       CliSession cli = CliSession.of(admin, data.resolve("cli"));
 
-      assertThat(check("").expect(0)).contains("No definition, key or setting");
+      assertThat(session().check("").expect(0)).contains("No definition, key or setting");
       assertThat(admin.get("/v1/cluster/upgrade?check=true").expect(200).json().path("check"))
-          .isEqualTo(Client.yaml(check("", "--json").expect(0)));
+          .isEqualTo(Client.yaml(session().check("", "--json").expect(0)));
       admin.keyFor("user:ada", "admin").get("/v1/cluster/upgrade?check=true").problem(403);
       assertThat(cli.run("server", "status").expect(0)).doesNotContain("Attention");
 
@@ -136,14 +132,14 @@ class UpgradeCheckJourney {
   void anUpgradeFrom06OnlyRaisesTheLevelUnlessADefinitionIsUnreadable() throws Exception {
     restore("format-9");
     sql(Files.readString(RELEASED.resolve("programs-0.5.sql")));
-    assertThat(findings(CHANGED_SETTINGS)).containsExactly(RISES_FROM_9);
+    assertThat(session().findings(CHANGED_SETTINGS)).containsExactly(RISES_FROM_9);
 
     sql(
         """
         update resource set body = '{"do": 1}', tenant = 'other' where name = 'notice';
         update resource set body = replace(body::text, 'history.sum', 'gone')::json where name = 'day'
         """);
-    assertThat(findings(""))
+    assertThat(session().findings(""))
         .containsExactly(
             RISES_FROM_9,
             "definition_unreadable: policy 'day'",
@@ -157,26 +153,27 @@ class UpgradeCheckJourney {
         Statement statement = old.createStatement()) {
       statement.execute(
           "insert into cluster_node (address, newest_level, seen_at) values ('old:1', 9, now() + interval '1 hour') returning pg_advisory_lock(7420, id)");
-      assertThat(findings("")).containsExactly("older_nodes_running: old:1", RISES_FROM_9);
+      assertThat(session().findings(""))
+          .containsExactly("older_nodes_running: old:1", RISES_FROM_9);
     }
   }
 
   @Test
   void aDatabaseThatCannotBeCheckedNeverPasses() throws Exception {
     restore("format-1");
-    assertThat(findings(""))
+    assertThat(session().findings(""))
         .containsExactly(
             "format_level_rises: format level 7 becomes 12",
             "database_too_old: all definitions and keys");
 
     sql("drop schema public cascade; create schema public");
-    assertThat(check("").expect(1)).contains("no tables of Signalbox");
+    assertThat(session().check("").expect(1)).contains("no tables of Signalbox");
     assertThat(DatabaseDump.everything(DATABASE)).isEmpty();
 
     Path missing = data.resolve("missing");
-    assertThat(run(List.of("--data=" + missing)).expect(1)).contains("has no database");
+    assertThat(session().run(List.of("--data=" + missing)).expect(1)).contains("has no database");
     assertThat(missing).doesNotExist();
-    assertThat(run(List.of("--fix")).expect(2)).contains("--fix: unknown option");
+    assertThat(session().run(List.of("--fix")).expect(2)).contains("--fix: unknown option");
   }
 
   @Test
@@ -188,10 +185,10 @@ class UpgradeCheckJourney {
           Connection connection = DriverManager.getConnection(it.url(), it.user(), it.password());
           Statement statement = connection.createStatement()) {
         statement.execute(readDump("format-12"));
-        run(args).expect(0);
+        session().run(args).expect(0);
         assertThat(connection.isValid(0)).isTrue();
       }
-      run(args).expect(0);
+      session().run(args).expect(0);
       assertThat(EmbeddedPostgres.find(data)).isEmpty();
     } finally {
       EmbeddedPostgres.delete(data);
@@ -215,29 +212,8 @@ class UpgradeCheckJourney {
     return suspect.path("kind").asText() + " " + suspect.path("previousVersion").asText();
   }
 
-  private List<String> findings(String settings) throws Exception {
-    CliSession.Outcome outcome = check(settings, "--json");
-    List<String> lines = new ArrayList<>();
-    for (JsonNode item : Client.yaml(outcome.text()).required("items")) {
-      item.path("subjects")
-          .forEach(it -> lines.add(item.path("code").asText() + ": " + it.asText()));
-    }
-    assertThat(outcome.expect(lines.isEmpty() ? 0 : 1)).doesNotContain("hidden");
-    return lines;
-  }
-
-  private CliSession.Outcome check(String settings, String... options) throws Exception {
-    Path file = Files.writeString(data.resolve("checked.conf"), settings);
-    List<String> args = new ArrayList<>(List.of(options));
-    args.addAll(List.of("--db-url", LiveGateway.address(DATABASE), "--config", file.toString()));
-    return run(args);
-  }
-
-  private static CliSession.Outcome run(List<String> args) {
-    var text = new ByteArrayOutputStream();
-    var out = new PrintStream(text, true, UTF_8);
-    return new CliSession.Outcome(
-        UpgradeCheckCommand.run(args, Map.of(), out, out), text.toString(UTF_8));
+  private UpgradeCheckSession session() {
+    return new UpgradeCheckSession(DATABASE, data, Map.of());
   }
 
   private static void restore(String name) throws Exception {

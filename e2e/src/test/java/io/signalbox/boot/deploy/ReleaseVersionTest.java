@@ -30,7 +30,7 @@ class ReleaseVersionTest {
           sdk/python/pyproject.toml has ^version = "(.+)"
           sdk/typescript/package.json has "version": "(.+)"
           sdk/typescript/package-lock.json has "name": "signalbox",\\s+"version": "(.+)"
-          CHANGELOG.md has \\A(?s:.*?)^## (?!Unreleased)(\\S+)
+          CHANGELOG.md has \\A(?s:.*?)^\\| \\[(\\d[^]]*)]
           """)
   void aFileCarriesTheVersion(String file, String pattern) throws IOException {
     assertThat(find(file, pattern)).as(file).containsOnly(version());

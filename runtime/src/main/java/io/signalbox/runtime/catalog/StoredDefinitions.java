@@ -2,6 +2,7 @@ package io.signalbox.runtime.catalog;
 
 import io.signalbox.engine.definition.DefinitionReadResult;
 import io.signalbox.engine.definition.DefinitionReader;
+import io.signalbox.engine.definition.RejectionRule;
 import io.signalbox.engine.policy.condition.CompiledPolicy;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.GlobPattern;
@@ -12,6 +13,8 @@ import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.connection.CredentialReservation;
 import io.signalbox.protocol.connection.ProviderDefinition;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.model.ModelRoute;
@@ -63,6 +66,37 @@ record StoredDefinitions(Map<ResourceId, Entry> entries, List<ResourceId> unread
       return ReferenceExtractor.extract(resource.kind(), resource.body()).stream()
           .map(ResourceReference::target);
     }
+
+    /** Returns the tasks of a workflow. Those of a crew are generated, and so are left out. */
+    Stream<Task> tasks() {
+      return parsed instanceof WorkflowDefinition it && id.kind().equals(ResourceId.WORKFLOW)
+          ? it.steps().values().stream().map(step -> new Task(id, it, step))
+          : Stream.empty();
+    }
+  }
+
+  /** A task at any depth of a workflow. */
+  record Task(ResourceId id, WorkflowDefinition workflow, WorkflowStep step) {
+    String describe() {
+      return "task '%s' of %s".formatted(step.name(), id.describe());
+    }
+
+    Stream<Task> findNested() {
+      return findUnder(step.pointer() + "/");
+    }
+
+    /** Returns the tasks that this one repeats, if it is a try with a retry. */
+    Stream<Task> findRetried() {
+      return step.task() instanceof WorkflowTask.Try it && it.caught().retry().isPresent()
+          ? findUnder(it.body().pointer() + "/")
+          : Stream.empty();
+    }
+
+    private Stream<Task> findUnder(String prefix) {
+      return workflow.steps().values().stream()
+          .filter(it -> it.pointer().startsWith(prefix))
+          .map(it -> new Task(id, workflow, it));
+    }
   }
 
   static StoredDefinitions read(Connection connection, String tenant) throws SQLException {
@@ -111,6 +145,27 @@ record StoredDefinitions(Map<ResourceId, Entry> entries, List<ResourceId> unread
 
   <T> Stream<T> all(Class<T> type) {
     return entries.values().stream().map(Entry::parsed).filter(type::isInstance).map(type::cast);
+  }
+
+  Optional<Entry> find(ResourceId id) {
+    return Optional.ofNullable(entries.get(id));
+  }
+
+  Stream<Entry> ofKind(String kind) {
+    return entries.values().stream().filter(it -> it.id.kind().equals(kind));
+  }
+
+  Stream<Task> tasks() {
+    return entries.values().stream().flatMap(Entry::tasks);
+  }
+
+  /** Returns whether another definition names this one, as a parent names its child. */
+  boolean isNamed(ResourceId id) {
+    return entries.values().stream().flatMap(Entry::references).anyMatch(id::equals);
+  }
+
+  boolean mayWrite(Task task) {
+    return RejectionRule.mayWrite(task.step, this::tool);
   }
 
   Optional<ToolDefinition> tool(String name) {

@@ -37,6 +37,7 @@ import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -49,13 +50,36 @@ import java.util.stream.Stream;
 /**
  * Finds the definitions and keys whose behaviour changes with this release. It only reads, and uses
  * only the tables and columns of release 0.5. Where a definition alone does not show whether it is
- * affected, its recorded calls decide.
+ * affected, its recorded calls decide. The changes of a release are reported for a database below
+ * that release's format level. This class finds those of 0.6, and each later release has its own.
  */
 public final class UpgradeCheck {
   /** The period in which recorded calls count. */
   public static final int RECENT_DAYS = 90;
 
   private static final String RECENT = "now() - interval '" + RECENT_DAYS + " days'";
+
+  /** The format levels of the releases. */
+  public static final int LEVEL_OF_06 = 9;
+
+  public static final int LEVEL_OF_07 = 12;
+  public static final int LEVEL_OF_08 = 13;
+
+  /** The condition for a row of the table {@code action} that a job has recently written. */
+  static final String OF_RECENT_JOB = "run ~ '[._]job$' and at > " + RECENT;
+
+  /**
+   * The settings that decide whether a definition is affected.
+   *
+   * @param hasProxy whether the gateway has an outbound proxy
+   * @param hasPublicUrl whether the links in notifications lead to another host than loopback
+   * @param http2Hosts the hosts that get HTTP/2
+   */
+  public record Settings(boolean hasProxy, boolean hasPublicUrl, List<String> http2Hosts) {
+    public Settings {
+      http2Hosts = List.copyOf(http2Hosts);
+    }
+  }
 
   private final Connection connection;
   private final String tenant;
@@ -76,42 +100,60 @@ public final class UpgradeCheck {
   /**
    * Passes each finding of every tenant to the consumer, with its subject.
    *
-   * @param isFrom05 whether the changes of release 0.6 are new to the database
-   * @param hasProxy whether the gateway has an outbound proxy
+   * @param level the database's format level
    */
   public static void run(
       Connection connection,
-      boolean isFrom05,
-      boolean hasProxy,
+      int level,
+      Settings settings,
       BiConsumer<UpgradeFinding, String> findings)
       throws SQLException {
-    String sql = "select tenant from resource union select tenant from mcp_server";
+    String sql =
+        "select tenant from resource union select tenant from mcp_server union select tenant from action";
     for (String tenant : Sql.query(connection, sql, row -> row.getString("tenant"))) {
       var check = new UpgradeCheck(connection, tenant, findings);
       check
           .stored
           .unreadable()
           .forEach(it -> check.add(UpgradeFinding.DEFINITION_UNREADABLE, it.describe()));
-      if (isFrom05) {
+      if (level < LEVEL_OF_06) {
         check.checkDefinitions();
         check.checkSchedules();
         check.checkKeyIssuers();
         check.checkHistoryRules();
         check.checkMcpSessions();
-        if (hasProxy) {
+        if (settings.hasProxy()) {
           check.checkStdioServers();
         }
+      }
+      if (level < LEVEL_OF_07) {
+        new Release07Check(check, check.stored, settings).run();
+      }
+      if (level < LEVEL_OF_08) {
+        new Release08Check(check, check.stored).run();
       }
     }
   }
 
+  /** Returns how release 0.8 changes a hook, which may be stored or come from the settings. */
+  public static List<UpgradeFinding> findChangesOfHookIn08(JsonNode hook) {
+    String type = hook.path("type").asText();
+    List<UpgradeFinding> changes = new ArrayList<>();
+    if (hook.at("/scheme/uniqueSignature")
+        .asBoolean(Set.of("custom", "jira", "linear").contains(type))) {
+      changes.add(UpgradeFinding.HOOK_KEEPS_REPLAYS);
+    }
+    if (type.equals("linear") && !hook.path("scheme").has("tolerance")) {
+      changes.add(UpgradeFinding.LINEAR_TOLERANCE_RISES);
+    }
+    return changes;
+  }
+
   private void checkDefinitions() throws SQLException {
-    Set<ResourceId> named =
-        stored.entries().values().stream().flatMap(Entry::references).collect(Collectors.toSet());
     for (Entry entry : stored.entries().values()) {
       checkCredentials(entry);
       switch (entry.parsed()) {
-        case WorkflowDefinition it -> checkSteps(entry.id(), it, named.contains(entry.id()));
+        case WorkflowDefinition it -> checkSteps(entry.id(), it);
         case ToolDefinition it -> checkTool(entry, it);
         case ModelRoute it -> checkRoute(entry.id(), it);
         default -> {}
@@ -169,12 +211,12 @@ public final class UpgradeCheck {
     return Optional.of(new WorkflowAuthor(owner, Optional.empty(), false, false));
   }
 
-  private void checkSteps(ResourceId id, WorkflowDefinition workflow, boolean isChild) {
+  private void checkSteps(ResourceId id, WorkflowDefinition workflow) {
     for (WorkflowStep step : workflow.steps().values()) {
       String subject = "task '%s' of %s".formatted(step.name(), id.describe());
       if (RejectionRule.isApproval(step) && !RejectionRule.isDeclared(step)) {
         DecisionFlow flow = DecisionFlow.of(workflow, step, Places.ROOT);
-        if (RejectionRule.of(flow, isChild, stored::tool) == RejectionRule.STOP) {
+        if (RejectionRule.of(flow, stored.isNamed(id), stored::tool) == RejectionRule.STOP) {
           add(UpgradeFinding.DECISION_UNREAD, subject);
         }
       }
@@ -192,7 +234,7 @@ public final class UpgradeCheck {
     }
   }
 
-  private static boolean isCorrelated(EventConsumption to) {
+  static boolean isCorrelated(EventConsumption to) {
     return to.filters().stream().anyMatch(EventRoutingKey::isCorrelated)
         || to.untilHeard().filter(UpgradeCheck::isCorrelated).isPresent();
   }
@@ -444,7 +486,16 @@ public final class UpgradeCheck {
     return Sql.query(connection, sql, row -> row.getString(column), values);
   }
 
-  private void add(UpgradeFinding finding, String subject) {
+  /** Returns the column {@code subject} of a query whose only parameter is the tenant. */
+  List<String> findSubjects(String sql) throws SQLException {
+    return texts(sql, "subject", tenant);
+  }
+
+  void addAll(UpgradeFinding finding, String prefix, String sql) throws SQLException {
+    findSubjects(sql).forEach(it -> add(finding, prefix + it));
+  }
+
+  void add(UpgradeFinding finding, String subject) {
     findings.accept(finding, tenant.equals("default") ? subject : subject + " in tenant " + tenant);
   }
 }

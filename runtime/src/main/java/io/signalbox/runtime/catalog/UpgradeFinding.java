@@ -4,7 +4,10 @@ import io.signalbox.protocol.cluster.UpgradeReport;
 import java.util.List;
 import java.util.Locale;
 
-/** The changes of behaviour that the upgrade check reports. The names are stable codes. */
+/**
+ * The changes of behaviour that the upgrade check reports. The names are stable codes, which the
+ * notes in {@code docs/releases} cite.
+ */
 public enum UpgradeFinding {
   SETTING_INVALID(
       "A node of this release refuses to start with these settings.",
@@ -17,10 +20,12 @@ public enum UpgradeFinding {
       "Back up the database first. To keep the way back open for a while, upgrade to 0.7 first."),
   DATABASE_TOO_OLD(
       "The definitions and keys of a release before 0.5 cannot be checked until the database is migrated.",
-      "Take the steps for your release in docs/reference/releases.md. To have them checked, upgrade to 0.7 first, and run the check again before you finalize."),
+      "Take the steps of each later release in docs/releases. To have them checked, upgrade to 0.7 first, and run the check again before you finalize."),
   DEFINITION_UNREADABLE(
       "This release cannot read these definitions, so they stop working. An unreadable rule freezes its tenant.",
       "Save a corrected version of each one, or delete it."),
+
+  // The changes of release 0.6
   CREDENTIAL_NEEDS_PERMISSION(
       "These definitions keep running, but their authors can no longer save them with the credential.",
       "Give the author a role with admin:secret:NAME:use, or let an administrator save the next version."),
@@ -86,7 +91,122 @@ public enum UpgradeFinding {
       "Multiply it by the number of nodes to keep the same capacity."),
   TELEMETRY_EXPORTS_MORE(
       "Spans now also hold the prompts of clients, jobs and workflows.",
-      "Turn the setting off unless the collector may hold those prompts.");
+      "Turn the setting off unless the collector may hold those prompts."),
+
+  // The changes of release 0.7
+  WORKFLOW_SENDS_REAL_VALUES(
+      "These workflows ask an agent whose messages are redacted, and also call outside the gateway. The reply had pseudonyms, and has the real values once a node of this release has started. A task that passes it on then sends those values.",
+      "Add the stage output to the guardrail's check before the upgrade, unless every receiver may see the values."),
+  REPLY_HAS_REAL_VALUES(
+      "The sessions of these agents now keep the original of a redacted message, and their replies show real values instead of pseudonyms.",
+      "To hide the values in replies, add the stage output to the guardrail's check. Apply the guardrail to every agent that gets such a reply."),
+  INPUT_CHECK_COVERS_RESULTS(
+      "A check that redacts or flags at the stage input now also covers the tool results of these agents. Under redact, a notice replaces a tool's PDF.",
+      "Let the tools return text, and list a tool that needs the real values in reveal."),
+  PSEUDONYM_MUST_RESOLVE(
+      "A tool that these guardrails list in reveal is no longer called with a pseudonym that has no stored value. Spans omit the content of its calls.",
+      "Let the agent read the value again after the refusal. Read the content in the run's history."),
+  TRUSTED_REPLIES_PASS(
+      "These taint rules no longer hold a call after replies whose model had read only trusted content.",
+      "Give a tool approvers if every call needs a review."),
+  CONFIRMATION_FOLLOWS_OBJECT(
+      "Under these taint rules, a destructive call after untrusted content asks about every object that the user did not name, and no longer about a named one.",
+      "Give a tool confirm: true if every call needs a confirmation."),
+  JOB_KEY_NAMES_ONE_WRITE(
+      "These jobs have made different writes with one tool. If two such writes have the same key, the second now waits for a person.",
+      "Check that the program gives each step a key of its own."),
+  WRITES_TAKE_TURNS(
+      "Agents use these tools, which count as writes. Several such calls in one reply are now sent one at a time, which takes longer.",
+      "Declare risk: read for a tool without effects, such as an MCP server's search."),
+  REPAIR_SKIPS_EQUAL_WRITES(
+      "These workflows write and have several faulted runs. Of the runs with equal writes, a repair now retries only the oldest, and its command then exits with 1.",
+      "Pass --resend-equal if equal writes are all wanted, or put the order's ID in each write."),
+  RETRY_ASKS_ABOUT_CHANGE(
+      "If a write of these tasks has an unknown outcome and their retry computes other arguments, a person is now asked. The old arguments used to be sent.",
+      "Compute changing values other than timestamps before the try."),
+  EDIT_UNREAD(
+      "Nothing reads these values, so an approver's edit of one now gets 422.",
+      "Deploy a version that reads .data after the approval, or that puts approval on the call."),
+  EVENTS_KEPT_LONGER(
+      "An event that these tasks might take now waits 30 days instead of one before it becomes a dead letter. A triggered run also gets the events between its trigger and its start.",
+      "For the former limit, set keep-for-runs to 24 h. Filter out the events that a run must ignore."),
+  HOOK_REMEMBERS_LONGER(
+      "These hooks now ignore a delivery with an earlier ID for 30 days instead of 24 hours.",
+      "To handle an event again, send it with a new ID."),
+  HTTP1_IS_DEFAULT(
+      "Calls to these hosts now use HTTP/1.1. If a server needs HTTP/2 but accepts the TLS handshake, a write to it gets an unknown outcome. Other servers work as before.",
+      "List such a host in signalbox.agents.tools.http.http2-hosts on the new nodes."),
+  GET_WRITE_NOT_RESENT(
+      "These tools use GET and count as writes. After a lost connection, a call now has an unknown outcome instead of being sent again.",
+      "Declare risk: read for a tool without effects."),
+  ROUTE_ASKS_FOR_STREAM(
+      "These routes now ask their providers for a stream, so firstToken no longer cuts off a slow answer.",
+      "Set the route's timeout to limit the whole answer, or to avoid the stream."),
+  LINK_NEEDS_ASSETS(
+      "The personal links of these channels now open the console's form. Without its scripts, the page cannot edit a call.",
+      "Let a proxy that exposes /v1/links/ also expose /assets/."),
+  REVIEW_HAS_HOLES(
+      "These workflows seem to be the compliance review. Its file from before 0.7 has security holes, such as authors who decide their own changes.",
+      "Deploy the new review.yaml after finalizing, and list differing GitHub logins under people in team.yaml."),
+  TELEMETRY_VARIABLES_APPLY(
+      "These environment variables were ignored, and now change the export of telemetry.",
+      "Remove those that are meant for another program."),
+  TELEMETRY_HEADER_KEEPS_PLUS(
+      "A plus sign in the headers for telemetry is no longer read as a space.",
+      "Write a space as %20."),
+  MODEL_CALLS_QUEUE_LONGER(
+      "This gateway serves model calls. A busy node now queues one for up to 10 s, instead of refusing it after 400 ms.",
+      "If clients must fail over sooner, set this to 400ms, and signalbox.http.admission.min-rate to 100."),
+
+  // The changes of release 0.8, beginning with those at its finalization
+  WRITE_IN_FLIGHT_UNDONE(
+      "Finalizing changes these tasks. A run that ends early then waits for a write in flight, and compensates it. A run that is cancelled after a failed compensation ends as faulted.",
+      "Before you finalize, check that each compensation may run for a write that was still in flight. Resolve such a write if its outcome is unknown."),
+  CREW_TRUSTS_INPUT(
+      "Finalizing changes which calls taint tracking holds here. A crew then trusts the data of its starter, and a topic that a workflow takes from its definition or its trusted input. The starter's answers are trusted from the upgrade on.",
+      "Before you finalize, put an outsider's text in a quoted block or in a file."),
+  IDLE_JOB_UNFINISHED(
+      "Finalizing changes these jobs, which seem to have protected functions. A job that idles without an end then stays unfinished, instead of completing.",
+      "Before you finalize, let the program end its jobs. Upgrade its SDK if it uses keep_open."),
+  LOCAL_DECISION_BINDS_THREAD(
+      "Finalizing changes these rules. Outside a job, a local call that equals a rejected or edited one of its thread then needs the approval decided-before.",
+      "Tell the approvers that they decide such repeats."),
+  RULES_SEE_REVEALED_VALUES(
+      "For the tools that these guardrails list in reveal, rules, facts, identities and approvers now see the real values instead of pseudonyms. Spans omit the content of these calls.",
+      "Write the rules for the real values."),
+  YAML_TAG_REFUSED(
+      "The files of these workflows are now refused, because an unquoted value begins with ! or a key with a no-break space. The stored versions keep running without that tag.",
+      "Put the value in quotes, check its meaning, and deploy the file again."),
+  CODEX_SCRIPT_UNCOVERED(
+      "These rules do not see the commands and patches in Codex's scripts. A literal script is no longer opaque, so a rule for opaque commands no longer holds it.",
+      "Add exec to the rule's localTools."),
+  FACT_OUTAGE_DELAYS(
+      "If the service of a fact is down, these policies now delay a call, and then fail it with 503 instead of 403. Only readers with the permission for the fact's tool see its whole result.",
+      "Retry or repair such runs, and grant that permission to those who read histories."),
+  RETRY_FINDS_MOVED_WRITES(
+      "These tasks retry a loop, an agent or a child. A write that equals an earlier one at another position can now ask a person, instead of being sent.",
+      "Declare the action.identity of the tools."),
+  STOPPED_CREW_ANSWERS_DIFFERENTLY(
+      "If a limit stops one of these crews, its manager now gets a last turn, and the result has no text that was rejected or not yet accepted.",
+      "Check the result's field stopped, or set onLimit: fault after finalizing. Record a suite's case again if its manager reached a limit."),
+  CREW_FILLS_PLACEHOLDERS(
+      "The tasks of these crews now fill {{data.PATH}} from the run's data.",
+      "Reword a placeholder that a member must see as it is."),
+  LOOPS_NOT_STOPPED(
+      "With stopLoops: false, these agents and crews may now also repeat a call in a crew or in a message.",
+      "Remove the field to keep the refusal."),
+  SLACK_CANNOT_APPROVE(
+      "The Slack messages of these approvals no longer have an Approve button, because they show none of the task's data.",
+      "Give the task details, or the channel showUserRequest: true."),
+  ESCALATION_STAYS_IN_TEAM(
+      "A team or a member owns these tools. Their escalate no longer adds approvers to the requests of a company's policy or of a steered call.",
+      "Put escalate on that rule after finalizing."),
+  HOOK_KEEPS_REPLAYS(
+      "At these hooks, a delivery with a new ID and an earlier signature now becomes a dead letter, instead of being dropped.",
+      "Resend such a letter only when every node is upgraded. Set scheme.uniqueSignature to false if the sender can repeat a body."),
+  LINEAR_TOLERANCE_RISES(
+      "These hooks now accept a delivery for eight hours after it was signed, instead of five minutes.",
+      "Set scheme.tolerance to keep the old limit.");
 
   private final String detail;
   private final String remedy;
