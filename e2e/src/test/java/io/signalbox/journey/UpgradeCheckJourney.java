@@ -1,4 +1,6 @@
 package io.signalbox.journey;
+import io.signalbox.runtime.catalog.UpgradeFinding;
+import java.util.Locale;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,12 +50,12 @@ class UpgradeCheckJourney {
   @TempDir Path data;
 
   @Test
-  void anOrdinaryGatewayNeedsNothingUntilItsSettingsChangeTheirMeaning() throws Exception {
+  void settingsThat06ChangesAreNamed() throws Exception {
     restore("format-8");
 
     assertThat(session().check("").expect(1))
         .contains("no way back", "format level 8 becomes 12", "cannot see");
-    assertThat(session().findings(CHANGED_SETTINGS))
+    assertThat(findingsUpTo06(CHANGED_SETTINGS))
         .containsExactly(
             RISES_FROM_8,
             "proxy_applies_to_commands: HTTP_PROXY is 127.0.0.1:1",
@@ -65,8 +67,8 @@ class UpgradeCheckJourney {
         signalbox.outbound.no-proxy = gateway.test
         signalbox.runtime.notifications.public-url = "http://gateway.test"
         """;
-    assertThat(session().findings(PROXY + exempt)).containsExactly(RISES_FROM_8);
-    assertThat(session().findings("signalbox.http.prot = 1"))
+    assertThat(findingsUpTo06(PROXY + exempt)).containsExactly(RISES_FROM_8);
+    assertThat(findingsUpTo06("signalbox.http.prot = 1"))
         .singleElement()
         .asString()
         .startsWith("setting_invalid: signalbox.http.prot");
@@ -78,7 +80,7 @@ class UpgradeCheckJourney {
     sql(Files.readString(RELEASED.resolve("programs-0.5.sql")));
     Map<String, String> before = DatabaseDump.everything(DATABASE);
 
-    assertThat(session().findings(PROXY))
+    assertThat(findingsUpTo06(PROXY))
         .containsExactly(
             """
             format_level_rises: format level 8 becomes 12
@@ -129,17 +131,18 @@ class UpgradeCheckJourney {
   }
 
   @Test
-  void anUpgradeFrom06OnlyRaisesTheLevelUnlessADefinitionIsUnreadable() throws Exception {
+  void aDatabaseOf06GetsLaterChangesAndItsUnreadableDefinitions() throws Exception {
     restore("format-9");
+    assertThat(session().findings("")).contains("writes_take_turns: tool 'tip'");
     sql(Files.readString(RELEASED.resolve("programs-0.5.sql")));
-    assertThat(session().findings(CHANGED_SETTINGS)).containsExactly(RISES_FROM_9);
+    assertThat(findingsUpTo06(CHANGED_SETTINGS)).containsExactly(RISES_FROM_9);
 
     sql(
         """
         update resource set body = '{"do": 1}', tenant = 'other' where name = 'notice';
         update resource set body = replace(body::text, 'history.sum', 'gone')::json where name = 'day'
         """);
-    assertThat(session().findings(""))
+    assertThat(findingsUpTo06(""))
         .containsExactly(
             RISES_FROM_9,
             "definition_unreadable: policy 'day'",
@@ -153,7 +156,7 @@ class UpgradeCheckJourney {
         Statement statement = old.createStatement()) {
       statement.execute(
           "insert into cluster_node (address, newest_level, seen_at) values ('old:1', 9, now() + interval '1 hour') returning pg_advisory_lock(7420, id)");
-      assertThat(session().findings(""))
+      assertThat(findingsUpTo06(""))
           .containsExactly("older_nodes_running: old:1", RISES_FROM_9);
     }
   }
@@ -161,7 +164,7 @@ class UpgradeCheckJourney {
   @Test
   void aDatabaseThatCannotBeCheckedNeverPasses() throws Exception {
     restore("format-1");
-    assertThat(session().findings(""))
+    assertThat(findingsUpTo06(""))
         .containsExactly(
             "format_level_rises: format level 7 becomes 12",
             "database_too_old: all definitions and keys");
@@ -184,7 +187,7 @@ class UpgradeCheckJourney {
       try (RunningPostgres it = EmbeddedPostgres.start(data, Map.of("fsync", "off"));
           Connection connection = DriverManager.getConnection(it.url(), it.user(), it.password());
           Statement statement = connection.createStatement()) {
-        statement.execute(readDump("format-12"));
+        statement.execute(readDump("format-13"));
         session().run(args).expect(0);
         assertThat(connection.isValid(0)).isTrue();
       }
@@ -210,6 +213,14 @@ class UpgradeCheckJourney {
                 it -> !it.isEmpty())
             .at("/0/suspect");
     return suspect.path("kind").asText() + " " + suspect.path("previousVersion").asText();
+  }
+
+  /** {@link UpgradeFindingsJourney} tests the findings of later releases. */
+  private List<String> findingsUpTo06(String settings) throws Exception {
+    var later = UpgradeFinding.WORKFLOW_SENDS_REAL_VALUES;
+    return session().findings(settings).stream()
+        .filter(it -> UpgradeFinding.valueOf(it.substring(0, it.indexOf(':')).toUpperCase(Locale.ROOT)).compareTo(later) < 0)
+        .toList();
   }
 
   private UpgradeCheckSession session() {
