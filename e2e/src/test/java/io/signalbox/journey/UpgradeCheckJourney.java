@@ -1,6 +1,4 @@
 package io.signalbox.journey;
-import io.signalbox.runtime.catalog.UpgradeFinding;
-import java.util.Locale;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +8,7 @@ import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
 import io.signalbox.boot.postgres.RunningPostgres;
+import io.signalbox.runtime.catalog.UpgradeFinding;
 import io.signalbox.testing.TestTime;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -18,6 +17,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
@@ -156,8 +156,7 @@ class UpgradeCheckJourney {
         Statement statement = old.createStatement()) {
       statement.execute(
           "insert into cluster_node (address, newest_level, seen_at) values ('old:1', 9, now() + interval '1 hour') returning pg_advisory_lock(7420, id)");
-      assertThat(findingsUpTo06(""))
-          .containsExactly("older_nodes_running: old:1", RISES_FROM_9);
+      assertThat(findingsUpTo06("")).containsExactly("older_nodes_running: old:1", RISES_FROM_9);
     }
   }
 
@@ -219,7 +218,11 @@ class UpgradeCheckJourney {
   private List<String> findingsUpTo06(String settings) throws Exception {
     var later = UpgradeFinding.WORKFLOW_SENDS_REAL_VALUES;
     return session().findings(settings).stream()
-        .filter(it -> UpgradeFinding.valueOf(it.substring(0, it.indexOf(':')).toUpperCase(Locale.ROOT)).compareTo(later) < 0)
+        .filter(
+            it ->
+                UpgradeFinding.valueOf(it.substring(0, it.indexOf(':')).toUpperCase(Locale.ROOT))
+                        .compareTo(later)
+                    < 0)
         .toList();
   }
 

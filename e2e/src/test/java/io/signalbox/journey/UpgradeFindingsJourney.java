@@ -149,12 +149,12 @@ class UpgradeFindingsJourney {
   }
 
   private static void write(Client admin, String job, String params) throws Exception {
-    String call = "{jsonrpc: '2.0', id: %d, method: tools/call, params: %s}";
+    String call = "{jsonrpc: '2.0', id: %d, method: tools/call, params: %s}".formatted(params.hashCode(), params);
     JsonNode reply =
         admin
             .post(
                 "/jobs/" + job + "/mcp?hold=1",
-                call.formatted(params.hashCode(), params),
+                call,
                 "Signalbox-Process",
                 "a")
             .expect(200)
