@@ -6,20 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.boot.UpgradeCheckCommand;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
 import io.signalbox.boot.postgres.RunningPostgres;
+import io.signalbox.runtime.catalog.UpgradeFinding;
 import io.signalbox.testing.TestTime;
-import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
@@ -52,12 +50,12 @@ class UpgradeCheckJourney {
   @TempDir Path data;
 
   @Test
-  void anOrdinaryGatewayNeedsNothingUntilItsSettingsChangeTheirMeaning() throws Exception {
+  void settingsThat06ChangesAreNamed() throws Exception {
     restore("format-8");
 
-    assertThat(check("").expect(1))
+    assertThat(session().check("").expect(1))
         .contains("no way back", "format level 8 becomes 12", "cannot see");
-    assertThat(findings(CHANGED_SETTINGS))
+    assertThat(findingsUpTo06(CHANGED_SETTINGS))
         .containsExactly(
             RISES_FROM_8,
             "proxy_applies_to_commands: HTTP_PROXY is 127.0.0.1:1",
@@ -69,8 +67,8 @@ class UpgradeCheckJourney {
         signalbox.outbound.no-proxy = gateway.test
         signalbox.runtime.notifications.public-url = "http://gateway.test"
         """;
-    assertThat(findings(PROXY + exempt)).containsExactly(RISES_FROM_8);
-    assertThat(findings("signalbox.http.prot = 1"))
+    assertThat(findingsUpTo06(PROXY + exempt)).containsExactly(RISES_FROM_8);
+    assertThat(findingsUpTo06("signalbox.http.prot = 1"))
         .singleElement()
         .asString()
         .startsWith("setting_invalid: signalbox.http.prot");
@@ -82,7 +80,7 @@ class UpgradeCheckJourney {
     sql(Files.readString(RELEASED.resolve("programs-0.5.sql")));
     Map<String, String> before = DatabaseDump.everything(DATABASE);
 
-    assertThat(findings(PROXY))
+    assertThat(findingsUpTo06(PROXY))
         .containsExactly(
             """
             format_level_rises: format level 8 becomes 12
@@ -120,9 +118,9 @@ class UpgradeCheckJourney {
       admin.send("DELETE", "/v1/freezes/database-copy", "").expect(204);
       CliSession cli = CliSession.of(admin, data.resolve("cli"));
 
-      assertThat(check("").expect(0)).contains("No definition, key or setting");
+      assertThat(session().check("").expect(0)).contains("No definition, key or setting");
       assertThat(admin.get("/v1/cluster/upgrade?check=true").expect(200).json().path("check"))
-          .isEqualTo(Client.yaml(check("", "--json").expect(0)));
+          .isEqualTo(Client.yaml(session().check("", "--json").expect(0)));
       admin.keyFor("user:ada", "admin").get("/v1/cluster/upgrade?check=true").problem(403);
       assertThat(cli.run("server", "status").expect(0)).doesNotContain("Attention");
 
@@ -133,17 +131,18 @@ class UpgradeCheckJourney {
   }
 
   @Test
-  void anUpgradeFrom06OnlyRaisesTheLevelUnlessADefinitionIsUnreadable() throws Exception {
+  void aDatabaseOf06GetsLaterChangesAndItsUnreadableDefinitions() throws Exception {
     restore("format-9");
+    assertThat(session().findings("")).contains("writes_take_turns: tool 'tip'");
     sql(Files.readString(RELEASED.resolve("programs-0.5.sql")));
-    assertThat(findings(CHANGED_SETTINGS)).containsExactly(RISES_FROM_9);
+    assertThat(findingsUpTo06(CHANGED_SETTINGS)).containsExactly(RISES_FROM_9);
 
     sql(
         """
         update resource set body = '{"do": 1}', tenant = 'other' where name = 'notice';
         update resource set body = replace(body::text, 'history.sum', 'gone')::json where name = 'day'
         """);
-    assertThat(findings(""))
+    assertThat(findingsUpTo06(""))
         .containsExactly(
             RISES_FROM_9,
             "definition_unreadable: policy 'day'",
@@ -157,26 +156,26 @@ class UpgradeCheckJourney {
         Statement statement = old.createStatement()) {
       statement.execute(
           "insert into cluster_node (address, newest_level, seen_at) values ('old:1', 9, now() + interval '1 hour') returning pg_advisory_lock(7420, id)");
-      assertThat(findings("")).containsExactly("older_nodes_running: old:1", RISES_FROM_9);
+      assertThat(findingsUpTo06("")).containsExactly("older_nodes_running: old:1", RISES_FROM_9);
     }
   }
 
   @Test
   void aDatabaseThatCannotBeCheckedNeverPasses() throws Exception {
     restore("format-1");
-    assertThat(findings(""))
+    assertThat(findingsUpTo06(""))
         .containsExactly(
             "format_level_rises: format level 7 becomes 12",
             "database_too_old: all definitions and keys");
 
     sql("drop schema public cascade; create schema public");
-    assertThat(check("").expect(1)).contains("no tables of Signalbox");
+    assertThat(session().check("").expect(1)).contains("no tables of Signalbox");
     assertThat(DatabaseDump.everything(DATABASE)).isEmpty();
 
     Path missing = data.resolve("missing");
-    assertThat(run(List.of("--data=" + missing)).expect(1)).contains("has no database");
+    assertThat(session().run(List.of("--data=" + missing)).expect(1)).contains("has no database");
     assertThat(missing).doesNotExist();
-    assertThat(run(List.of("--fix")).expect(2)).contains("--fix: unknown option");
+    assertThat(session().run(List.of("--fix")).expect(2)).contains("--fix: unknown option");
   }
 
   @Test
@@ -187,11 +186,11 @@ class UpgradeCheckJourney {
       try (RunningPostgres it = EmbeddedPostgres.start(data, Map.of("fsync", "off"));
           Connection connection = DriverManager.getConnection(it.url(), it.user(), it.password());
           Statement statement = connection.createStatement()) {
-        statement.execute(readDump("format-12"));
-        run(args).expect(0);
+        statement.execute(readDump("format-13"));
+        session().run(args).expect(0);
         assertThat(connection.isValid(0)).isTrue();
       }
-      run(args).expect(0);
+      session().run(args).expect(0);
       assertThat(EmbeddedPostgres.find(data)).isEmpty();
     } finally {
       EmbeddedPostgres.delete(data);
@@ -215,29 +214,20 @@ class UpgradeCheckJourney {
     return suspect.path("kind").asText() + " " + suspect.path("previousVersion").asText();
   }
 
-  private List<String> findings(String settings) throws Exception {
-    CliSession.Outcome outcome = check(settings, "--json");
-    List<String> lines = new ArrayList<>();
-    for (JsonNode item : Client.yaml(outcome.text()).required("items")) {
-      item.path("subjects")
-          .forEach(it -> lines.add(item.path("code").asText() + ": " + it.asText()));
-    }
-    assertThat(outcome.expect(lines.isEmpty() ? 0 : 1)).doesNotContain("hidden");
-    return lines;
+  /** {@link UpgradeFindingsJourney} tests the findings of later releases. */
+  private List<String> findingsUpTo06(String settings) throws Exception {
+    var later = UpgradeFinding.WORKFLOW_SENDS_REAL_VALUES;
+    return session().findings(settings).stream()
+        .filter(
+            it ->
+                UpgradeFinding.valueOf(it.substring(0, it.indexOf(':')).toUpperCase(Locale.ROOT))
+                        .compareTo(later)
+                    < 0)
+        .toList();
   }
 
-  private CliSession.Outcome check(String settings, String... options) throws Exception {
-    Path file = Files.writeString(data.resolve("checked.conf"), settings);
-    List<String> args = new ArrayList<>(List.of(options));
-    args.addAll(List.of("--db-url", LiveGateway.address(DATABASE), "--config", file.toString()));
-    return run(args);
-  }
-
-  private static CliSession.Outcome run(List<String> args) {
-    var text = new ByteArrayOutputStream();
-    var out = new PrintStream(text, true, UTF_8);
-    return new CliSession.Outcome(
-        UpgradeCheckCommand.run(args, Map.of(), out, out), text.toString(UTF_8));
+  private UpgradeCheckSession session() {
+    return new UpgradeCheckSession(DATABASE, data, Map.of());
   }
 
   private static void restore(String name) throws Exception {
