@@ -114,13 +114,13 @@ class RestoredOrdersJourney {
     shop.on(
         "/pay",
         request -> {
-          payments.add(request.header("Idempotency-Key"));
+          payments.add(request.header("Idempotency-Key").orElseThrow());
           return Said.json(200, "{}");
         });
     shop.on(
         "/bill",
         request -> {
-          shop.on("/bills/" + request.header("Idempotency-Key"), _ -> Said.json(200, "{}"));
+          shop.on("/bills/" + request.header("Idempotency-Key").orElseThrow(), _ -> Said.json(200, "{}"));
           return Said.json(200, "{}");
         });
     client.deploy("orders", ORDER);
@@ -131,7 +131,7 @@ class RestoredOrdersJourney {
   }
 
   private static List<String> keys(RecordingService shop, String path) {
-    return shop.received(path).stream().map(it -> it.header("Idempotency-Key")).toList();
+    return shop.received(path).stream().map(it -> it.header("Idempotency-Key").orElseThrow()).toList();
   }
 
   private static void approve(Client client, String run) throws Exception {
