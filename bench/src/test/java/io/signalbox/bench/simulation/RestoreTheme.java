@@ -103,6 +103,7 @@ record RestoreTheme() implements Theme {
     private final SimulatedCluster cluster;
     private final OutsideWorld world;
     private final List<Effect> booked = new ArrayList<>();
+    private final List<Violation> confusions = new ArrayList<>();
     private final Set<String> declined = new HashSet<>();
     private final Set<String> backedUp = new HashSet<>();
 
@@ -148,7 +149,7 @@ record RestoreTheme() implements Theme {
       }
       Optional<Effect> earlier = findByKey(call).filter(_ -> policy == Policy.IDEMPOTENT);
       if (earlier.isEmpty()) {
-        booked.add(new Effect(item, call.key(), world.now()));
+        booked.add(new Effect(item, call.idempotencyKey(), world.now()));
       }
       earlier.ifPresent(it -> noteRecognition(it, item, "restored write settled by its key"));
       return new ServiceAnswer(200, Json.object(), Duration.ZERO);
@@ -162,10 +163,8 @@ record RestoreTheme() implements Theme {
     }
 
     private Optional<Effect> findByKey(Perform call) {
-      return booked.stream().filter(it -> it.key().equals(call.key())).findFirst();
+      return booked.stream().filter(it -> it.key().equals(call.idempotencyKey())).findFirst();
     }
-
-    private final List<Violation> confusions = new ArrayList<>();
 
     private void noteRecognition(Effect earlier, String item, String count) {
       if (!earlier.what().equals(item)) {
@@ -276,7 +275,7 @@ record RestoreTheme() implements Theme {
     @Override
     public List<Violation> check(Evidence evidence) {
       Map<String, String> rootsByKey = new HashMap<>();
-      cluster.served.forEach(it -> rootsByKey.put(it.call().key(), rootOf(it.call().run().id())));
+      cluster.served.forEach(it -> rootsByKey.put(it.call().idempotencyKey(), rootOf(it.call().run().id())));
       List<Effect> effects = new ArrayList<>(booked);
       evidence.deliveries().stream()
           .filter(it -> it.paid())

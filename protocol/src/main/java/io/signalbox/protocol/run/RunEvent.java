@@ -1047,8 +1047,9 @@ public sealed interface RunEvent {
    * @param run the run's own id, which a fork of it does not have
    * @param foundAt when the copy was found
    * @param branches the tasks whose course depends on data
+   * @param dataMayDiffer whether the data depends on the clock or on a vote
    */
-  record RunRestored(String run, Instant foundAt, RestoreDoubt doubt, List<String> branches)
+  record RunRestored(String run, Instant foundAt, RestoreDoubt doubt, List<String> branches, boolean dataMayDiffer)
       implements RunEvent, OfRestore {
     public RunRestored {
       branches = List.copyOf(branches);
@@ -1059,9 +1060,8 @@ public sealed interface RunEvent {
    * The original has not made this write.
    *
    * @param within the enclosing executions whose later subtasks it cannot have reached either
-   * @param whole whether that covers the whole run, and so its compensations
    */
-  record DoubtEnded(long id, String task, List<Long> within, boolean whole)
+  record DoubtEnded(long id, String task, List<Long> within)
       implements RunEvent, OfRestore {
     public DoubtEnded {
       within = List.copyOf(within);

@@ -43,6 +43,11 @@ public enum RejectionRule {
         .or(() -> Optional.of(FAIL).filter(_ -> definition.hasSafeDefaults() && isApproval(step)));
   }
 
+  /** Returns whether the step is an approval whose rejection need not fail it. */
+  public static boolean mayContinue(WorkflowDefinition definition, WorkflowStep step) {
+    return isApproval(step) && declaredBy(definition, step).orElse(CONTINUE) != FAIL;
+  }
+
   /**
    * Returns the rule that follows from what the workflow reads of a rejection or an edit.
    *
@@ -65,7 +70,7 @@ public enum RejectionRule {
   /** Warns of each approval that chooses no rule, or whose rejection nothing reads. */
   public static List<ValidationError> findWarnings(WorkflowDefinition definition) {
     return definition.steps().values().stream()
-        .filter(it -> isApproval(it) && declaredBy(definition, it).orElse(CONTINUE) != FAIL)
+        .filter(it -> mayContinue(definition, it))
         .sorted(Comparator.comparing(WorkflowStep::pointer))
         .limit(MAX_CHECKED_APPROVALS)
         .filter(

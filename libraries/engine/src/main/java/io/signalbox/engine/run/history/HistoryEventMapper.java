@@ -134,7 +134,7 @@ public final class HistoryEventMapper {
       data.put("key", it.work().key()).remove("work");
     }
     if (event instanceof RunEvent.RunRestored) {
-      data.remove(List.of("run", "branches"));
+      data.remove(List.of("run", "branches", "dataMayDiffer"));
     }
     if (event instanceof RunEvent.CallLeased) {
       data.remove("arguments"); // A guardrail may have revealed values to the function alone.

@@ -1,5 +1,6 @@
 package io.signalbox.engine.run.state;
 
+import java.util.stream.Stream;
 import com.google.common.primitives.Longs;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.definition.CallKind;
@@ -16,24 +17,32 @@ import java.util.Set;
  * Finds the idempotency keys that the original of a restored run has used. A key counts the run's
  * events, so the events that a restore adds are left out. That gives the original's key as long as
  * the run has only one course, which it has through a sequence of calls, timers and single votes.
- * All methods are pure.
+ * Off that course, a key could be the original's for another write, which the service would then
+ * ignore. So the keys move to a range that the original has not used. All methods are pure.
  *
  * @param run the run whose keys these are
- * @param shifts in ascending order
+ * @param shifts the numbers of added events, in ascending order
+ * @param offsets the starts of the ranges of keys, in ascending order
+ * @param unusedRange the start of the range for this restore, or 0 if keys stay in their range
  * @param knownBefore the first history number whose key may differ from the original's
  * @param branches the tasks whose course depends on data
  * @param hasNewData whether the run has data that the original may not have had
  */
 public record OriginalKeys(
-    String run, List<Shift> shifts, long knownBefore, Set<String> branches, boolean hasNewData) {
+    String run, List<Shift> shifts, List<Shift> offsets, long unusedRange, long knownBefore, Set<String> branches, boolean hasNewData) {
+  static final OriginalKeys NONE = new OriginalKeys("", List.of(), List.of(), 0, 0, Set.of(), false);
+
+  /** Each second has a range of this size, which is more than the events of a run. */
+  private static final long RANGE = 1_000_000;
   /** Beyond this number, all events count again, and the keys are no longer known. */
   private static final int MAX_SHIFTS = 1_000;
 
-  /** The keys from this history number on leave out so many events. */
+  /** The keys from this history number on are moved by so much. */
   public record Shift(long from, long by) {}
 
   public OriginalKeys {
     shifts = List.copyOf(shifts);
+    offsets = List.copyOf(offsets);
     branches = Set.copyOf(branches);
   }
 
@@ -48,9 +57,11 @@ public record OriginalKeys(
     return new OriginalKeys(
         event.run(),
         own.map(OriginalKeys::shifts).orElse(List.of()),
+        own.map(OriginalKeys::offsets).orElse(List.of()),
+        isJob(state) ? 0 : event.foundAt().getEpochSecond() * RANGE,
         Math.min(knownBefore, own.map(OriginalKeys::knownBefore).orElse(Long.MAX_VALUE)),
         Set.copyOf(event.branches()),
-        own.filter(OriginalKeys::hasNewData).isPresent());
+        event.dataMayDiffer() || own.filter(OriginalKeys::hasNewData).isPresent());
   }
 
   private static boolean hasOneCourse(RunState state) {
@@ -79,7 +90,7 @@ public record OriginalKeys(
 
   /** Returns the key under which a call is sent. */
   String translate(String key) {
-    return numberOf(key).map(it -> run + "-" + (it - shiftAt(it))).orElse(key);
+    return numberOf(key).map(it -> run + "-" + (it - at(shifts, it) + at(offsets, it))).orElse(key);
   }
 
   /** Returns whether the original has sent this call, if at all, under the translated key. */
@@ -93,7 +104,7 @@ public record OriginalKeys(
         : Optional.empty();
   }
 
-  private long shiftAt(long number) {
+  private static long at(List<Shift> shifts, long number) {
     return shifts.reversed().stream()
         .filter(it -> it.from() <= number)
         .findFirst()
@@ -104,16 +115,20 @@ public record OriginalKeys(
   /** Returns the keys after an event, which has led from one state to the other. */
   OriginalKeys after(RunState before, RunEvent event, RunState after) {
     long seq = before.nextSeq();
+    long range = event instanceof RunEvent.RunReleased ? 0 : unusedRange;
     if (isAdded(before, event) && shifts.size() < MAX_SHIFTS && !isJob(before)) {
       List<Shift> next = new ArrayList<>(shifts);
       next.removeIf(it -> it.from() == seq); // No task has begun since the previous event.
-      next.add(new Shift(seq + 1, shiftAt(seq) + 1));
-      return new OriginalKeys(run, next, knownBefore, branches, hasNewData);
+      next.add(new Shift(seq + 1, at(shifts, seq) + 1));
+      return new OriginalKeys(run, next, offsets, range, knownBefore, branches, hasNewData);
     }
     boolean isKnown = !isAdded(before, event) && isPredictable(event, after);
+    boolean moves = (!isKnown || knownBefore <= seq) && at(offsets, seq) != range;
     return new OriginalKeys(
         run,
         shifts,
+        moves ? Stream.concat(offsets.stream(), Stream.of(new Shift(seq, range))).toList() : offsets,
+        range,
         isKnown ? knownBefore : Math.min(knownBefore, seq),
         branches,
         hasNewData || bringsData(before, event));

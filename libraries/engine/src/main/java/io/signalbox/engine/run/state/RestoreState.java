@@ -92,8 +92,7 @@ public record RestoreState(
           .filter(_ -> restore.compensations != Compensations.NONE);
     }
     if (restore.stage != Stage.IN_DOUBT
-        || lineage.stream()
-            .anyMatch(it -> restore.cleared.getOrDefault(it.parent(), Long.MAX_VALUE) < it.id())) {
+        || lineage.stream().anyMatch(it -> restore.followsAbsentWrite(state, it))) {
       return Optional.empty();
     }
     // A try of the original may have made the call again, under a new key.
@@ -101,6 +100,17 @@ public record RestoreState(
         restore.keys.isKnown(key)
             && lineage.stream().noneMatch(it -> it.work() instanceof TaskState.Trying);
     return Optional.of(isKnown ? RestoreDoubt.SAME_KEYS : RestoreDoubt.OTHER_KEYS);
+  }
+
+  /** The original may have caught the error of a write that did not happen. */
+  private boolean followsAbsentWrite(RunState state, TaskExecution execution) {
+    return cleared.getOrDefault(execution.parent(), Long.MAX_VALUE) < execution.id()
+        && !execution.task().startsWith(state.get(execution.parent()).task() + "/catch/");
+  }
+
+  /** Returns whether an original that went on has begun the task with this key too. */
+  public static boolean isOnOriginalCourse(RunState state, String key) {
+    return of(state).filter(it -> it.keys.isKnown(key)).isPresent();
   }
 
   /** Returns what the executor of a call must know about the restore. */
@@ -134,7 +144,7 @@ public record RestoreState(
     OriginalKeys keys =
         of(source)
             .map(RestoreState::keys)
-            .orElseGet(() -> new OriginalKeys("", List.of(), 0, Set.of(), false));
+            .orElse(OriginalKeys.NONE);
     return new RestoreState(
         Stage.FORKED, at, Optional.empty(), Compensations.NONE, keys, Map.of(), Map.of());
   }
@@ -182,9 +192,8 @@ public record RestoreState(
       more.keySet().removeIf(id -> !after.live().containsKey(id));
       Stream.concat(Stream.of(it.id()), it.within().stream())
           .forEach(id -> more.putIfAbsent(id, before.nextSeq()));
-      Compensations held = it.whole() ? Compensations.NONE : compensations;
       return new RestoreState(
-          stage, foundAt, since, held, next, more, persistent(doubted).minus(it.id()));
+          stage, foundAt, since, compensations, next, more, persistent(doubted).minus(it.id()));
     }
     if (event instanceof RunEvent.RunReleased it) {
       Compensations held = it.holdsCompensations() ? compensations : Compensations.NONE;

@@ -243,7 +243,7 @@ class RestoreRulesTest {
   void aChildAndAnEventKeepTheirIdsAndInheritTheDoubt() {
     String tasks =
         calls("keyed")
-            + "- tell: {emit: {event: {with: {type: paid, source: 'urn:shop'}}}}\n"
+            + "- tell: {emit: {event: {with: {type: paid, source: 'https://shop.example'}}}}\n"
             + CHILD;
     RunSimulator original = toChild(play(PAUSE + tasks).start("{}").pass(Duration.ofMinutes(1)));
     RunSimulator copy = toChild(restored(tasks));
@@ -305,6 +305,7 @@ class RestoreRulesTest {
       strings = {
         "- f: {fork: {branches: [{a: {set: {n: 1}}}, {b: {set: {n: 1}}}]}}\n",
         "- t: {try: [{a: {set: {n: 1}}}], catch: {}}\n",
+        "- s: {if: '${ now > 0 }', set: {n: 1}}\n",
         "- r: {call: tool, with: {tool: look}}\n- s: {if: '${ .paid }', set: {n: 1}}\n"
       })
   void aPersonResolvesAWriteWhoseKeyMayDiffer(String before) {
@@ -314,6 +315,19 @@ class RestoreRulesTest {
     }
     assertThat(asked(play)).hasSize(1);
     assertThat(lastUnknown(play).why()).contains("may differ");
+  }
+
+  @Test
+  void offTheOriginalsCourseAWriteGetsAKeyThatTheOriginalCannotHaveUsed() {
+    String tasks = "- t: {try: [{a: {set: {n: 1}}}], catch: {}}\n" + calls("keyed");
+    List<String> original = originalKeys(play(PAUSE + tasks));
+
+    RunSimulator play = resolve(restored(tasks), "retry");
+    release(play);
+
+    assertThat(keys(play)).hasSize(2).doesNotContainAnyElementsOf(original);
+    assertThat(keys(play).getLast()).isEqualTo(keys(play).getFirst());
+    assertThat(keys(release(freeze(play(PAUSE + tasks).start("{}"))))).isEqualTo(original);
   }
 
   @Test
@@ -369,6 +383,36 @@ class RestoreRulesTest {
   void theOriginalMayHaveGoneOnAfterAWriteWhoseErrorIsCaught() {
     String tasks = "- t: {try: [{a: {call: tool, with: {tool: asked}}}], catch: {}}\n";
     assertThat(asked(answer(resolve(restored(tasks + calls("asked")), "retry")))).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "- a: {if: '${ .open != false }', call: tool, with: {tool: asked}}\n",
+        "- d: {if: '${ .open != false }', do: [{a: {call: tool, with: {tool: asked}}}]}\n",
+        "- s: {switch: [{paid: {when: '${ .paid }', then: t0}}]}\n- a: {call: tool, with: {tool: asked}}\n",
+        "- l: {for: {in: '${ .open // [1] }'}, do: [{a: {call: tool, with: {tool: asked}}}]}\n"
+      })
+  void theOriginalMayHaveGoneAroundAWriteThatDependsOnNewData(String conditional) {
+    String read = "- r: {call: tool, with: {tool: look}}\n";
+    RunSimulator play = answer(restored(read + conditional + calls("asked")));
+    assertThat(asked(answer(resolve(play, "retry")))).hasSize(1);
+
+    RunSimulator sameData = restored(conditional + calls("asked"));
+    assertThat(answer(answer(resolve(sameData, "retry"))).status()).isEqualTo(RunStatus.COMPLETED);
+  }
+
+  @Test
+  void theOriginalMayHaveRunTheCatchBlockOfAWriteThatHasNotHappened() {
+    String write = "{call: tool, with: {tool: asked}}";
+    String tasks = "- t: {try: [{a: %1$s}, {b: %1$s}], catch: {do: [{c: %1$s}]}}".formatted(write);
+    RunSimulator play = answer(resolve(restored(tasks), "retry"));
+    assertThat(play.sent()).hasSize(2);
+
+    play.fail(play.lastSent().key(), play.lastSent().attempt(), "validation", 400);
+
+    assertThat(play.sent()).hasSize(2);
+    assertThat(asked(play)).hasSize(1);
   }
 
   @Test
@@ -429,11 +473,12 @@ class RestoreRulesTest {
   }
 
   @Test
-  void aCancellationAfterTheReleaseOrTheEndOfTheDoubtCompensates() {
+  void onlyAReleaseLetsALaterCancellationCompensateUnasked() {
     RunSimulator released = release(resume(reserved("- nap: {wait: P1D}")));
     assertThat(control(released, Verb.CANCEL).sent()).hasSize(1);
     RunSimulator cleared = resume(reserved(PAUSE + calls("asked") + "- nap: {wait: P1D}"));
-    assertThat(control(answer(resolve(cleared, "retry")), Verb.CANCEL).sent()).hasSize(2);
+    assertThat(control(answer(resolve(cleared, "retry")), Verb.CANCEL).sent()).hasSize(1);
+    assertThat(asked(cleared)).hasSize(1);
   }
 
   @Test

@@ -1,5 +1,8 @@
 package io.signalbox.engine.run.interpreter.decision;
 
+import io.signalbox.engine.definition.RejectionRule;
+import io.signalbox.protocol.definition.FlowDirective;
+import java.util.regex.Pattern;
 import io.signalbox.engine.run.state.CallSideEffects;
 import io.signalbox.engine.run.state.RestoreState;
 import io.signalbox.engine.run.state.RunStartInfo;
@@ -38,6 +41,7 @@ public record RestoreRules(DecisionContext context) {
   public static final String RELEASE_ACTOR = "system:release";
 
   private static final int FORMAT_LEVEL = 13;
+  private static final Pattern CLOCK = Pattern.compile("\\bnow\\b|startedAt");
   private static final String POLICY_POINTER = "/metadata/signalbox/onUnknownOutcome";
 
   /** Records that the run has been restored or released, before it handles an input. */
@@ -106,9 +110,16 @@ public record RestoreRules(DecisionContext context) {
               .map(WorkflowStep::pointer)
               .sorted()
               .toList();
+      boolean dataMayDiffer = context.definition().steps().values().stream().anyMatch(this::mayGiveOtherData);
       Instant at = foundAt().orElse(context.now());
-      context.record(new RunEvent.RunRestored(context.run().id(), at, doubt, branches));
+      context.record(new RunEvent.RunRestored(context.run().id(), at, doubt, branches, dataMayDiffer));
     }
+  }
+
+  /** The original had another time, and may have gone on after another vote. */
+  private boolean mayGiveOtherData(WorkflowStep step) {
+    return CLOCK.matcher(step.source().toString()).find()
+        || RejectionRule.mayContinue(context.definition(), step);
   }
 
   private static boolean dependsOnData(WorkflowStep step) {
@@ -193,9 +204,7 @@ public record RestoreRules(DecisionContext context) {
               "the original may have made this call after the backup, with the idempotency key "
                   + key;
           case OTHER_KEYS ->
-              "the original may have made this call after the backup. Its idempotency key may differ from "
-                  + key
-                  + ", so look for the call by its arguments";
+              "the original may have made this call after the backup. Its idempotency key may differ, so look for the call by its arguments";
           case COMPENSATION ->
               "the original may have completed this run or made this compensation after the backup. Resolve it with retry to send it, with succeeded if it has happened, or with failed to skip it";
         };
@@ -203,7 +212,7 @@ public record RestoreRules(DecisionContext context) {
 
   /**
    * Ends the doubt about a write that is known not to have happened, and about the tasks that the
-   * original could only have reached through it.
+   * original could only have reached through it. Compensations stay in doubt, because the original may have made them instead.
    */
   public void onAbsent(TaskExecution execution, TaskState.Calling call) {
     Optional<RestoreDoubt> doubt = findDoubt(execution, call);
@@ -211,30 +220,63 @@ public record RestoreRules(DecisionContext context) {
       return;
     }
     List<Long> within = new ArrayList<>();
-    boolean isWhole = doubt.get() != RestoreDoubt.COMPENSATION;
-    Stream<TaskExecution> enclosing = context.state().lineage(execution).skip(1);
-    for (TaskExecution at : isWhole ? enclosing.toList() : List.<TaskExecution>of()) {
-      if (!(at.work() instanceof TaskState.Forking || at.work() instanceof TaskState.Mapping)) {
-        within.add(at.id());
-      }
-      isWhole &=
-          !(at.work() instanceof TaskState.Forking || at.work() instanceof TaskState.Mapping);
-      if (mayEndWithout(at)) {
-        isWhole = false;
+    TaskExecution inner = execution;
+    for (TaskExecution outer : context.state().lineage(execution).skip(1).toList()) {
+      if (doubt.get() == RestoreDoubt.COMPENSATION || mayBypass(outer, inner)) {
         break;
       }
+      if (!(outer.work() instanceof TaskState.Forking)) {
+        within.add(outer.id());
+      }
+      if (outer.work() instanceof TaskState.Trying) {
+        break;
+      }
+      inner = outer;
     }
-    context.record(new RunEvent.DoubtEnded(execution.id(), execution.task(), within, isWhole));
+    context.record(new RunEvent.DoubtEnded(execution.id(), execution.task(), within));
   }
 
-  /** Returns whether the task can complete although one of its writes has not happened. */
-  private boolean mayEndWithout(TaskExecution execution) {
-    return switch (execution.work()) {
-      case TaskState.Forking _ ->
-          context.step(execution.task()).task() instanceof WorkflowTask.Fork it && it.compete();
-      case TaskState.Trying _, TaskState.Mapping _, TaskState.Calling _ -> true;
-      default -> false; // Every other task goes through its subtasks in order.
+  /** Returns whether the original may have gone on with a task without this subtask's write. */
+  private boolean mayBypass(TaskExecution outer, TaskExecution inner) {
+    return switch (outer.work()) {
+      case TaskState.Mapping _, TaskState.Calling _ -> true;
+      case TaskState.Forking _ when taskOf(outer) instanceof WorkflowTask.Fork it && it.compete() -> true;
+      default -> !isOnOriginalCourse(inner) && (isConditional(inner.task()) || mayLoopOtherwise(outer));
     };
+  }
+
+  private boolean isOnOriginalCourse(TaskExecution execution) {
+    return RestoreState.isOnOriginalCourse(context.state(), context.keyOf(execution));
+  }
+
+  private WorkflowTask taskOf(TaskExecution execution) {
+    return context.step(execution.task()).task();
+  }
+
+  /** A loop that began on the original's course has the original's items. */
+  private boolean mayLoopOtherwise(TaskExecution execution) {
+    return execution.work() instanceof TaskState.Loop
+        && taskOf(execution) instanceof WorkflowTask.For loop
+        && (loop.whilst().isPresent() || !isOnOriginalCourse(execution));
+  }
+
+  /** Returns whether a condition of the task, or a jump from another one, can leave it out. */
+  private boolean isConditional(String task) {
+    return context.definition().steps().values().stream()
+        .anyMatch(
+            it ->
+                (it.pointer().equals(task) && it.when().isPresent())
+                    || (listOf(it.pointer()).equals(listOf(task)) && jumps(it)));
+  }
+
+  /** The pointer of a task is that of its list, its index and its name. */
+  private static String listOf(String task) {
+    return task.replaceFirst("/\\d+/[^/]*$", "");
+  }
+
+  private static boolean jumps(WorkflowStep step) {
+    return step.task() instanceof WorkflowTask.Switch
+        || (step.when().isPresent() && !(step.then() instanceof FlowDirective.Continue));
   }
 
   /** Gives an emitted event the ID that it had in the original, and passes the doubt on. */
