@@ -39,7 +39,7 @@ export const pageJourneys = {
       ...await crewPages(env),
       ...await conversationPages(env),
       ...await formPages(env),
-      ...Object.fromEntries(['runs', 'workflows', 'agents', 'tools', 'policies', 'access', 'roles', 'teams', 'people', 'settings', 'account', 'models', 'playground', 'limits', 'usage', 'setup', 'providers', 'routes', 'secrets', 'audit', 'incidents', 'cluster', 'dead-letters', 'schedules', 'more', 'signin'].map((name) => [name, `/${name}`])),
+      ...Object.fromEntries(['runs', 'workflows', 'agents', 'tools', 'policies', 'access', 'roles', 'teams', 'people', 'settings', 'account', 'models', 'playground', 'limits', 'usage', 'setup', 'providers', 'routes', 'secrets', 'audit', 'incidents', 'cluster', 'dead-letters', 'unresolved', 'schedules', 'more', 'signin'].map((name) => [name, `/${name}`])),
     }
     const page = await open('/')
     const faults = []

@@ -45,24 +45,32 @@ final class ResolutionList {
   /** Parses all lines except empty ones and comments, and fails on the first that is invalid. */
   static List<Line> parse(String text) throws CliException {
     List<Line> lines = new ArrayList<>();
-    for (String line : text.lines().map(String::strip).toList()) {
-      if (line.isEmpty() || line.startsWith("#")) {
-        continue;
+    List<String> texts = text.lines().map(String::strip).toList();
+    for (int i = 0; i < texts.size(); i++) {
+      if (!texts.get(i).isEmpty() && !texts.get(i).startsWith("#")) {
+        lines.add(parseLine(texts.get(i), i + 1));
       }
-      String[] parts = line.split("\\s+", 3);
-      // A result that begins like this would name another file or the standard input.
-      if (parts.length < 2
-          || !OUTCOMES.contains(parts[1])
-          || (parts.length == 3 && parts[2].matches("-|@.*"))) {
-        throw CliException.local(
-            "The line '%s' is invalid, so nothing was resolved.".formatted(line),
-            "Write a key or a run, then succeeded, failed or retry, and optionally a JSON result.");
-      }
-      Optional<JsonNode> result =
-          parts.length == 3 ? Optional.of(InputReader.readJson(parts[2])) : Optional.empty();
-      lines.add(new Line(parts[0], parts[1], result));
     }
     return lines;
+  }
+
+  private static Line parseLine(String text, int number) throws CliException {
+    String[] parts = text.split("\\s+", 3);
+    if (parts.length < 2 || !OUTCOMES.contains(parts[1])) {
+      throw CliException.local(
+          "Line %d has no outcome, so nothing was resolved: %s".formatted(number, text),
+          "Write a key or a run, a space, then succeeded, failed or retry, and optionally a JSON result.");
+    }
+    try {
+      Optional<JsonNode> result =
+          parts.length == 3 ? Optional.of(CliJson.parse(parts[2], "It")) : Optional.empty();
+      return new Line(parts[0], parts[1], result);
+    } catch (CliException notJson) {
+      throw CliException.local(
+          "The result in line %d is not JSON, so nothing was resolved: %s"
+              .formatted(number, parts[2]),
+          "Write the result as JSON on that line. A comment needs its own line, which begins with #.");
+    }
   }
 
   /** Binds each line, and fails if two lines name one call. */

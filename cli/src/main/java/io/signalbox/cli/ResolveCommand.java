@@ -151,13 +151,19 @@ final class ResolveCommand extends ServerCommand {
     }
   }
 
+  /** After a restore, {@code runs unresolved} can show another key than the call's ID. */
+  private static boolean hasKey(JsonNode wait, String key) {
+    return key.equals(wait.path("id").asText())
+        || key.equals(wait.path("idempotencyKey").textValue());
+  }
+
   private JsonNode findPendingCall(JsonNode runJson) throws CliException {
     List<JsonNode> candidates =
         runJson
             .path("waitingFor")
             .valueStream()
             .filter(it -> it.path("kind").asText().equals("outcome"))
-            .filter(it -> call.isEmpty() || call.get().equals(it.path("id").asText()))
+            .filter(it -> call.isEmpty() || hasKey(it, call.get()))
             .toList();
     if (candidates.isEmpty() && call.isPresent()) {
       // An action that its run no longer waits for is found by its ID alone.

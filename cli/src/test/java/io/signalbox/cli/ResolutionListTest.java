@@ -50,6 +50,14 @@ class ResolutionListTest {
     }
   }
 
+  @Test
+  void aRefusalNamesTheLineAndItsFault() {
+    assertThatThrownBy(() -> bind("# checked\r\n\r\na-1,succeeded\r\n"))
+        .hasMessageContaining("Line 3 has no outcome");
+    assertThatThrownBy(() -> bind("a-1 retry\nb-1 succeeded # seen"))
+        .hasMessageContaining("The result in line 2 is not JSON");
+  }
+
   private static List<String> bind(String text, JsonNode... waiting) throws CliException {
     return ResolutionList.bind(ResolutionList.parse(text), List.of(waiting)).stream()
         .map(it -> it instanceof Binding.Bound bound ? describe(bound.toRequest("why")) : "skipped")

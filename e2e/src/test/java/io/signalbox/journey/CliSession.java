@@ -39,6 +39,17 @@ record CliSession(Client client, Path data) {
     return runLocally(all.toArray());
   }
 
+  /** Runs the client in its own JVM, because a frozen copy refuses all requests from this one. */
+  Outcome runAsProcess(String... words) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(ChildJvm.command("io.signalbox.cli.Main", 128));
+    command.addAll(List.of(words));
+    command.addAll(List.of("--url", client.gateway().toString(), "--data", data.toString()));
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    process.getOutputStream().close();
+    String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return new Outcome(process.waitFor(), text);
+  }
+
   /** Runs a command that needs no server. */
   static Outcome runLocally(Object... words) throws ReflectiveOperationException {
     String[] arguments = Stream.of(words).map(Object::toString).toArray(String[]::new);

@@ -53,7 +53,6 @@ class DatabaseCopyJourney {
       String copy = copy(server, "original", "staging");
       server.database("staging").execute("update notification set state = 'due', next_try = now()");
       List<Integer> before = count(outside);
-      String releasedKey;
 
       try (GatewayNode node = LiveGateway.start(data, copy, settings)) {
         Client client = client(node);
@@ -114,14 +113,16 @@ class DatabaseCopyJourney {
         }
         assertThat(outside.received("/pay")).hasSize(1);
         assertThat(client.get("/v1/me").json().has("frozenCopy")).isFalse();
-        releasedKey = findKey(client);
       }
       try (GatewayNode node = LiveGateway.start(data, original.gatewayUrl(), settings)) {
         Client client = client(node);
         assertThat(findCopyState(client)).isEmpty();
         approve(client, "invoice");
         client.completed("invoice");
-        assertThat(findKey(client)).isEqualTo(releasedKey);
+        assertThat(outside.received("/pay"))
+            .as("the released copy and its original use one key")
+            .extracting(it -> it.header("Idempotency-Key").orElseThrow())
+            .containsExactly("invoice-7", "invoice-7");
       }
     }
   }
@@ -143,7 +144,6 @@ class DatabaseCopyJourney {
         leaveWork(client(node), outside.url());
         leaveTriggers(client(node));
       }
-      original.execute("update schedule set next_at = now()");
       String copy = copy(server, "original", "restored");
 
       try (GatewayNode first = LiveGateway.start(data, copy, settings)) {
@@ -157,6 +157,9 @@ class DatabaseCopyJourney {
             approve(client, run);
           }
           client.start("orders", "id: accepted");
+          // The original may run on while its copy is frozen.
+          server.database("restored").execute("update schedule set next_at = now()");
+          int ticks = outside.received("/tick").size();
           client.keyFor("user:ada", "admin").post(RESUME, "{}").problem(403);
 
           client.post(RESUME, "{}").expect(200);
@@ -176,6 +179,13 @@ class DatabaseCopyJourney {
               .extracting(JsonNode::asInt)
               .containsExactly(4711, 4711);
           assertThat(outside.received("/pay")).hasSize(1);
+          assertThat(other.get("/v1/agents/clerk/sessions").json().path("items")).isEmpty();
+          Eventually.get("a new tick", () -> outside.received("/tick").size(), it -> it > ticks);
+          JsonNode page = other.get("/v1/unknown-outcomes?limit=3").expect(200).json();
+          String rest = "/v1/unknown-outcomes?cursor=" + page.path("nextCursor").asText();
+          assertThat(List.of(page, other.get(rest).expect(200).json()))
+              .flatMap(it -> it.findValuesAsText("call"))
+              .isEqualTo(waiting.findValuesAsText("call"));
           awaitMetric(other, "signalbox_restored_writes 5");
           awaitMetric(other, "signalbox_copy_frozen 0");
           assertThat(other.get("/v1/unsafe-states").response().body()).contains("restored_work");
@@ -212,10 +222,20 @@ class DatabaseCopyJourney {
             it -> !it.contains("restored_work"));
         awaitMetric(client, "signalbox_restored_writes 0");
       }
+      server.database("again").execute("update format_level set level = 12");
+      server
+          .database("again")
+          .execute("update event_journal set event_payload = 'x' where persistence_id like '%|invoice'");
       try (GatewayNode node = LiveGateway.start(data, again, settings)) {
         Client client = client(node);
         assertThat(findCopyState(client)).as("a copy of a resumed copy is frozen").isPresent();
+        // A node of release 0.7 could still join, and would send the writes that are in doubt.
+        assertThat(client.post(RESUME, "{}").problem(409).toString()).contains("upgrade finalize");
+        client.post("/v1/cluster/upgrade/finalize", "{}").expect(200);
         client.post(RESUME, "{}").expect(200);
+        JsonNode listed = client.get("/v1/unknown-outcomes").expect(200).json();
+        assertThat(listed.path("unreadable").findValuesAsText("id")).containsExactly("invoice");
+        assertThat(listed.findValuesAsText("run")).contains("unwanted");
         client.send("DELETE", "/v1/freezes/database-copy", "").expect(204);
         client.completed("unwanted");
         client.post(RESUME, "{}").problem(409);
@@ -233,6 +253,12 @@ class DatabaseCopyJourney {
   private static void assertRefusesNewCalls(Client client) throws Exception {
     Map<String, String> requests =
         Map.of(
+            "/jobs/late/v1/chat/completions", CHAT,
+            "/v1/responses", "{model: own/m, input: Hello}",
+            "/v1/agents/clerk/chat",
+                "{id: c, messages: [{id: m, role: user, parts: [{type: text, text: Hello}]}]}",
+            "/a2a/clerk",
+                "{jsonrpc: '2.0', id: 1, method: SendMessage, params: {message: {messageId: m, role: ROLE_USER, parts: [{text: Hello}]}}}",
             "/v1/chat/completions", CHAT,
             "/v1/embeddings", "{model: own/m, input: Hello}",
             "/v1/messages",
@@ -241,11 +267,20 @@ class DatabaseCopyJourney {
       assertThat(client.post(request.getKey(), request.getValue()).expect(503).response().body())
           .contains("The database is a copy", "signalbox server resume");
     }
+    String accept = "application/json, text/event-stream";
+    String initialize =
+        "{jsonrpc: '2.0', id: 1, method: initialize, params: {protocolVersion: '2025-06-18', capabilities: {}, clientInfo: {name: c, version: '1'}}}";
+    String session = client.post("/mcp", initialize, "Accept", accept).header("Mcp-Session-Id");
+    String pay = "{jsonrpc: '2.0', id: 2, method: tools/call, params: {name: pay, arguments: {}}}";
+    assertThat(
+            client.post("/mcp", pay, "Accept", accept, "Mcp-Session-Id", session).response().body())
+        .contains("The database is a copy", "signalbox server resume");
   }
 
   /** Leaves a run that will emit an event, and one of the two events that start another run. */
   private static void leaveTriggers(Client client) throws Exception {
     String pay = "do: [{pay: {call: tool, with: {tool: pay, arguments: {}}}}]";
+    client.put("/v1/agents/clerk", "{model: own/m}").expect(201);
     client.deploy("orders", pay);
     client.deploy("follows", "schedule: {on: {one: {with: {type: signed}}}}\n" + pay);
     client.deploy(
@@ -269,8 +304,13 @@ class DatabaseCopyJourney {
   }
 
   private static void approve(Client client, String run) throws Exception {
-    String path = "/v1/approvals/" + client.approvalOf(run) + "/decisions";
-    client.post(path, "{decision: approve}").expect(200);
+    // Client.approvalOf would wait for the end of the freeze.
+    String id =
+        Eventually.get(
+            "the approval of " + run,
+            () -> client.get("/v1/approvals?run=" + run).json().at("/items/0/id").asText(),
+            it -> !it.isEmpty());
+    client.post("/v1/approvals/" + id + "/decisions", "{decision: approve}").expect(200);
   }
 
   private static JsonNode awaitUnresolved(Client client, int count) throws Exception {
@@ -318,13 +358,6 @@ class DatabaseCopyJourney {
         "both approvals",
         () -> client.get("/v1/approvals").json().path("items"),
         it -> it.size() == 2);
-  }
-
-  private static String findKey(Client client) throws Exception {
-    return client.history("invoice").stream()
-        .flatMap(it -> it.findValuesAsText("key").stream())
-        .findFirst()
-        .orElseThrow();
   }
 
   private static List<Integer> count(RecordingService outside) {

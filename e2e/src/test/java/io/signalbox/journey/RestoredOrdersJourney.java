@@ -63,31 +63,40 @@ class RestoredOrdersJourney {
       try (GatewayNode node = LiveGateway.start(data, restored, settings)) {
         Client client = client(node);
         CliSession cli = CliSession.of(client, data.resolve("cli"));
-        assertThat(cli.run("runs", "why", "settled").text()).contains("signalbox server resume");
-        assertThat(cli.run("runs", "resolve", "told", "succeeded", "--reason", "Seen.").text())
+        assertThat(cli.runAsProcess("runs", "why", "settled").text()).contains("signalbox server resume");
+        String[] resolve = {"runs", "resolve", "told", "succeeded", "--reason", "Seen."};
+        assertThat(cli.runAsProcess(resolve).text())
             .contains("signalbox server resume");
         client.post("/v1/runs/cancelled/cancel", "{}");
         approve(client, "told");
         for (String task : List.of("pay", "ship", "bill")) {
-          assertThat(cli.run("runs", "resolve", "told", "succeeded", "--reason", "Seen.").expect(0))
+          assertThat(cli.runAsProcess(resolve).expect(0))
               .containsPattern("the next write, in \\S+" + task);
         }
 
-        client.post("/v1/database-copy/resume", "{}").expect(200);
+        assertThat(cli.runAsProcess("server", "resume").text()).contains("was not resumed");
+        assertThat(client.get("/v1/me").json().has("frozenCopy")).isTrue();
+        cli.runAsProcess("server", "resume", "--yes").expect(0);
         client.completed("told");
         approve(client, "settled");
         String key = client.waiting("settled", "outcome").findValue("idempotencyKey").asText();
         assertThat(keys(shop, "/ship")).contains(key);
         assertThat(cli.run("runs", "why", "settled").text()).contains("restored", key);
-        cli.run("runs", "resolve", "settled", "succeeded", "--reason", "Seen.").expect(0);
+        Eventually.get(
+            "the listed write", () -> cli.run("runs", "unresolved").text(), it -> it.contains(key));
+        Path file = data.resolve("outcomes.txt");
+        Files.writeString(file, "\uFEFF# Seen.\r\n\r\n" + key + "\tsucceeded \r\n");
+        Object[] fromFile = {"runs", "resolve", "--from", file, "--reason", "Seen.", "--yes"};
+        assertThat(cli.run(fromFile).expect(0)).contains("resolved");
         client.completed("settled");
+        assertThat(cli.run(fromFile).expect(1)).contains("No such call waits");
         assertThat(shop.received("/pay")).as("one payment was sent again").hasSize(4);
         assertThat(payments).hasSize(3);
         approve(client, "open");
         client.waiting("open", "outcome");
         client.waiting("cancelled", "outcome");
 
-        client.send("DELETE", "/v1/freezes/database-copy", "").expect(204);
+        cli.run("resources", "delete", "freeze", "database-copy").expect(0);
 
         client.completed("open");
         assertThat(cli.run("runs", "why", "cancelled").text()).contains("failed to skip it");
@@ -135,8 +144,13 @@ class RestoredOrdersJourney {
   }
 
   private static void approve(Client client, String run) throws Exception {
-    String path = "/v1/approvals/" + client.approvalOf(run) + "/decisions";
-    client.post(path, "{decision: approve}").expect(200);
+    // Client.approvalOf would wait for the end of the freeze.
+    String id =
+        Eventually.get(
+            "the approval of " + run,
+            () -> client.get("/v1/approvals?run=" + run).json().at("/items/0/id").asText(),
+            it -> !it.isEmpty());
+    client.post("/v1/approvals/" + id + "/decisions", "{decision: approve}").expect(200);
   }
 
   private Client client(GatewayNode node) throws Exception {

@@ -60,7 +60,26 @@ record WorkflowCredentialScenarios(LiveGateway gateway) {
                   .findValuesAsText("pointer"))
           .contains("/use/authentications/own/basic/password");
       contentOfRunsIsMasked(reader, outside.url());
+      unknownOutcomesAreMasked(reader, outside);
     }
+  }
+
+  private void unknownOutcomesAreMasked(Client reader, RecordingService outside) throws Exception {
+    outside.on("/lost", _ -> RecordingService.Said.json(504, "{}"));
+    String workflow =
+        """
+        {document: {dsl: 1.0.0, namespace: closed, name: lost, version: 1.0.0},
+         do: [{a: {call: http, metadata: {signalbox: {onUnknownOutcome: ask}}, with: {method: post,
+           endpoint: '%s/lost?api_key=hunter22', headers: {X-Api-Key: hunter55}, body: {password: hunter66}}}}]}
+        """;
+    admin().post("/v1/workflows", workflow.formatted(outside.url())).expect(201);
+    admin().post("/v1/runs", "{id: lost, workflow: {namespace: closed, name: lost}}").expect(201);
+    Eventually.get(
+        "the call is listed",
+        () -> admin().get("/v1/unknown-outcomes").json().findValuesAsText("run"),
+        it -> it.contains("lost"));
+    assertMasked(reader, "/v1/unknown-outcomes");
+    admin().post("/v1/runs/lost/cancel", "{}");
   }
 
   /** The credential reaches an approval, a large value, a child run, a URL and an error. */

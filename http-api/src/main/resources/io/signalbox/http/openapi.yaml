@@ -6927,7 +6927,7 @@ components:
       type: object
       required: [code, detail, remedy, subjects, omitted]
       properties:
-        code: {type: string, description: "`safe_defaults_off`, `teams_not_separated`, `schedule_of_offboarded_person`, `credential_unpermitted`, `database_copy`, `database_unbounded`, `database_unencrypted`, `cluster_unencrypted`, `sample_secret`, `java_vulnerable` or `prices_outdated`. Later releases may add others."}
+        code: {type: string, description: "`safe_defaults_off`, `teams_not_separated`, `schedule_of_offboarded_person`, `credential_unpermitted`, `database_copy`, `restored_work`, `database_unbounded`, `database_unencrypted`, `cluster_unencrypted`, `sample_secret`, `java_vulnerable` or `prices_outdated`. Later releases may add others."}
         detail: {type: string}
         remedy: {type: string, description: The step that ends the state. Commands stand between backticks.}
         subjects: {type: array, maxItems: 200, items: {type: string}, description: The definitions or settings that are in this state.}

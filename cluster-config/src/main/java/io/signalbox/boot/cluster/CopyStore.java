@@ -165,12 +165,12 @@ public record CopyStore(Database database, CopyFreeze freeze, FormatLevel level)
   private Optional<CopyFreeze.Copy> findCopy(Connection connection) throws SQLException {
     return Sql.first(
         connection,
-        "select reason, found_at, resumed_at is not null as is_resumed from database_copy",
+        "select reason, found_at, resumed_at from database_copy",
         row ->
             new CopyFreeze.Copy(
                 row.getString("reason"),
                 Sql.instant(row, "found_at"),
-                row.getBoolean("is_resumed"),
+                Sql.optionalInstant(row, "resumed_at"),
                 count(connection, WAITING_WRITES),
                 this));
   }

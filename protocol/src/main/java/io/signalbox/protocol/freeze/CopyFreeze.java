@@ -86,16 +86,30 @@ public final class CopyFreeze implements Extension {
    * A copy that has not been released.
    *
    * @param reason a sentence that says how it was recognized
+   * @param resumedAt when an operator declared that the original has stopped
    * @param waitingWrites by tenant, the number of restored writes that wait for a person
    */
   public record Copy(
       String reason,
       Instant foundAt,
-      boolean isResumed,
+      Optional<Instant> resumedAt,
       Map<String, Integer> waitingWrites,
       Store store) {
     public Copy {
       waitingWrites = Map.copyOf(waitingWrites);
+    }
+
+    public boolean isResumed() {
+      return resumedAt.isPresent();
+    }
+
+    /** Returns the freeze of every tenant. It names no address, because members can read it. */
+    public Optional<Freeze> freeze() {
+      String why =
+          "The database is a copy. If it replaces its original, an operator runs `signalbox server resume`";
+      return Optional.of(
+              new Freeze(FREEZE_ID, Freeze.EVERYTHING, "", why, "system:database", foundAt))
+          .filter(_ -> !isResumed());
     }
 
     public String describe() {
@@ -143,15 +157,9 @@ public final class CopyFreeze implements Extension {
     return copy.map(Copy::foundAt);
   }
 
-  /** Returns the freeze that every tenant has. It names no address, because members can read it. */
+  /** Returns the freeze that every tenant has while the copy is frozen. */
   public Optional<Freeze> freeze() {
-    String reason =
-        "The database is a copy. If it replaces its original, an operator runs `signalbox server resume`";
-    return copy.filter(it -> !it.isResumed())
-        .map(
-            it ->
-                new Freeze(
-                    FREEZE_ID, Freeze.EVERYTHING, "", reason, "system:database", it.foundAt()));
+    return copy.flatMap(Copy::freeze);
   }
 
   /** Sets the function behind {@link #findNextSteps}. */

@@ -299,7 +299,9 @@ final class TenantCatalogCache {
     Map<String, ToolDefinition> tools = new HashMap<>();
     Map<String, AgentDefinition> agents = new HashMap<>();
     List<Budget> budgets = new ArrayList<>();
-    List<Freeze> freezes = new ArrayList<>(copy.flatMap(CopyFreeze::freeze).stream().toList());
+    // The copy can be released at any moment, so its freeze and its time come from one reading.
+    Optional<CopyFreeze.Copy> found = copy.flatMap(CopyFreeze::copy);
+    List<Freeze> freezes = new ArrayList<>(found.flatMap(CopyFreeze.Copy::freeze).stream().toList());
     Map<String, Guardrail> guardrails = new HashMap<>();
     Map<String, StandingGrant> grants = new HashMap<>();
     List<WorkflowDefinition> scheduled = new ArrayList<>();
@@ -381,7 +383,7 @@ final class TenantCatalogCache {
             agents,
             grants,
             new TaintPolicy(taint),
-            new TenantLimits(budgets, freezes, copy.flatMap(CopyFreeze::restoredAt)),
+            new TenantLimits(budgets, freezes, found.map(CopyFreeze.Copy::foundAt)),
             accessRules,
             guardrails,
             routes,

@@ -9,6 +9,7 @@ import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.OwnerRule;
+import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceScopeGuard;
@@ -63,12 +64,23 @@ public record UnknownOutcomeRoutes(ModuleClients modules) {
     var page =
         join(
             modules.views().listRuns(filter, NamespaceScopeGuard.visibleNamespaces(call), request));
-    List<JsonNode> items =
-        NamespaceScopeGuard.filter(call, page.items(), Views.RunRow::namespace).stream()
-            .flatMap(it -> describe(call, it).stream())
-            .toList();
+    List<JsonNode> items = new ArrayList<>();
+    List<String> unreadable = new ArrayList<>(page.unreadable());
+    for (Views.RunRow row :
+        NamespaceScopeGuard.filter(call, page.items(), Views.RunRow::namespace)) {
+      try {
+        items.addAll(describe(call, row));
+      } catch (ProblemException e) {
+        // Neither a damaged run nor one that was just deleted may hide the calls of the others.
+        if (ErrorCode.ENTITY_UNREADABLE.id().equals(e.errorCodeId())) {
+          unreadable.add(row.id());
+        } else if (e.status() != 404) {
+          throw e;
+        }
+      }
+    }
     return ListResponses.page(
-        call, items, it -> it.path("run").asText(), it -> it, page.nextCursor(), page.unreadable());
+        call, items, it -> it.path("run").asText(), it -> it, page.nextCursor(), unreadable);
   }
 
   private List<JsonNode> describe(ApiCall call, Views.RunRow row) {
@@ -91,7 +103,7 @@ public record UnknownOutcomeRoutes(ModuleClients modules) {
       JsonNode cause = facts.causes().getOrDefault(key, Json.object());
       item.put("idempotencyKey", wait.idempotencyKey().orElse(key));
       item.put(
-          "code", cause.path("code").asText(ErrorCode.OUTCOME_UNKNOWN.asField().orElseThrow()));
+          "code", cause.path("code").asText(ErrorCode.OUTCOME_UNKNOWN.id()));
       item.set("resolvedCalls", Json.tree(facts.resolved()));
       if (mayRead) {
         item.put("target", wait.what()).put("reason", cause.path("why").asText());

@@ -12,6 +12,8 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.storage.Database;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 import org.slf4j.Logger;
@@ -50,11 +52,10 @@ public record WorkflowScheduler(
         "%s/%s due at %s"
             .formatted(firing.workflow().namespace(), firing.workflow().name(), firing.due());
     EntityRef<RunCommand> run = sharding.entityRefFor(RunCommand.KEY, firing.run().text());
-    // The original of a copy may have fired whatever was due before the copy was found.
+    // The original may have run beside its frozen copy, and fired whatever was due until the resume.
+    Optional<Instant> resumedAt = copy.copy().flatMap(CopyFreeze.Copy::resumedAt);
     StartRun start =
-        firing
-            .startCommand()
-            .withDoubt(copy.restoredAt().filter(firing.due()::isBefore).isPresent());
+        firing.startCommand().withDoubt(resumedAt.filter(firing.due()::isBefore).isPresent());
     try {
       RunReply reply =
           Blocking.join(run.<RunReply>ask(to -> new RunCommand.Start(start, to), TIMEOUT));
