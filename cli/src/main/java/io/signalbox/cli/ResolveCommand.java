@@ -146,7 +146,7 @@ final class ResolveCommand extends ServerCommand {
     if (resolution.has("call")) {
       out.printFields(resolution, "The gateway recorded that call {call} %s.", recorded);
     } else {
-      String format = "The gateway recorded that the next write, in {currentTasks}, %s.";
+      String format = "The gateway recorded that the next write, in {currentTasks:list}, %s.";
       out.printFields(updatedRun, format, recorded);
     }
   }
