@@ -146,9 +146,15 @@ final class ResolveCommand extends ServerCommand {
     if (resolution.has("call")) {
       out.printFields(resolution, "The gateway recorded that call {call} %s.", recorded);
     } else {
-      String format = "The gateway recorded that the next write, in {currentTasks}, %s.";
+      String format = "The gateway recorded that the next write, in {currentTasks:list}, %s.";
       out.printFields(updatedRun, format, recorded);
     }
+  }
+
+  /** After a restore, {@code runs unresolved} can show another key than the call's ID. */
+  private static boolean hasKey(JsonNode wait, String key) {
+    return key.equals(wait.path("id").asText())
+        || key.equals(wait.path("idempotencyKey").textValue());
   }
 
   private JsonNode findPendingCall(JsonNode runJson) throws CliException {
@@ -157,7 +163,7 @@ final class ResolveCommand extends ServerCommand {
             .path("waitingFor")
             .valueStream()
             .filter(it -> it.path("kind").asText().equals("outcome"))
-            .filter(it -> call.isEmpty() || call.get().equals(it.path("id").asText()))
+            .filter(it -> call.isEmpty() || hasKey(it, call.get()))
             .toList();
     if (candidates.isEmpty() && call.isPresent()) {
       // An action that its run no longer waits for is found by its ID alone.
