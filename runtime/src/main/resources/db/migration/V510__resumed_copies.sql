@@ -1,5 +1,5 @@
 -- A resumed copy keeps its row, so release 0.7 would take it for a frozen one and never for a released one.
-alter table database_copy add column resumed_at timestamptz;
+alter table database_copy add column resumed_at timestamptz, add column trusts_keys boolean not null default false;
 
 -- A copy of a copy is frozen again, and the work that its original has begun is in doubt too.
 create function replace_database_copy() returns trigger language plpgsql as $$

@@ -11,13 +11,18 @@ final class ResumeCopyCommand extends ServerCommand {
   @Option(names = "--yes", description = "Do not ask whether the original has stopped.")
   private boolean yes;
 
+  @Option(
+      names = "--trust-keys",
+      description = "Let idempotent tools and probes settle writes whose keys are only probable.")
+  private boolean trustsKeys;
+
   @Override
   protected int execute(GatewayClient client) throws CliException {
     if (!yes && !InputReader.confirm("Has the original gateway stopped for good?")) {
       throw CliException.local("The copy was not resumed.", "Answer yes, or pass --yes.");
     }
     return showLine(
-        client.post("/v1/database-copy/resume", CliJson.object()),
+        client.post("/v1/database-copy/resume?trustKeys=" + trustsKeys, CliJson.object()),
         "The copy is resumed. List the writes that wait for you with `signalbox runs unresolved`.");
   }
 }

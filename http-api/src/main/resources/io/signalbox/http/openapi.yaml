@@ -3615,7 +3615,9 @@ paths:
         outcomes instead of being sent. Only gateway operators can resume, with `admin:freeze:write`, and repeating the request
         changes nothing. Returns 409 if the database is no copy, or if its upgrade is not finalized.
       tags: [operations]
-      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      parameters:
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+        - {name: trustKeys, in: query, schema: {type: boolean, default: false}, description: "Lets idempotent tools and probes also settle the writes whose keys are only probable, which can repeat a write. It can be added later."}
       responses:
         "200": {description: The copy is resumed., content: {application/json: {schema: {type: object, required: [foundAt], properties: {foundAt: {type: string, format: date-time, description: Work from before this time is in doubt.}}}}}}
         default: {$ref: "#/components/responses/Problem"}

@@ -50,7 +50,8 @@ record RestoreTheme() implements Theme {
 
   record Restore() implements RestoreStep {}
 
-  record Resume() implements RestoreStep {}
+  /** The operator trusts the keys only if no fault has given the original further events. */
+  record Resume(boolean trustsKeys) implements RestoreStep {}
 
   record StartOrder(int number, OrderWorkflow workflow) implements RestoreStep {}
 
@@ -74,7 +75,8 @@ record RestoreTheme() implements Theme {
       steps.add(new Step.Pause(random.nextInt(1500)));
     }
     steps.add(new Restore());
-    for (Step step : List.of(new CancelOrder(0), new Resume(), new CancelOrder(1))) {
+    for (Step step :
+        List.of(new CancelOrder(0), new Resume(random.nextBoolean()), new CancelOrder(1))) {
       if (step instanceof Resume || random.nextInt(3) == 0) {
         steps.add(step);
       }
@@ -114,6 +116,7 @@ record RestoreTheme() implements Theme {
     private final Map<String, Long> resolvedAt = new HashMap<>();
 
     private Optional<Runnable> backup = Optional.empty();
+    private boolean hasFaulted;
     private long backedUpAt = Long.MAX_VALUE;
     private long restoredAt = Long.MAX_VALUE;
     private long resumedAt = Long.MAX_VALUE;
@@ -195,8 +198,8 @@ record RestoreTheme() implements Theme {
           backup.ifPresent(this::restore);
           cluster.queue.after(OUTAGE, () -> replyTo.accept(DONE));
         }
-        case Resume _ -> {
-          resume();
+        case Resume it -> {
+          resume(it.trustsKeys() && !hasFaulted);
           replyTo.accept(DONE);
         }
       }
@@ -235,16 +238,18 @@ record RestoreTheme() implements Theme {
 
     private void restore(Runnable putBack) {
       cluster.runs().forEach(it -> rootOf(it.id.id()));
+      hasFaulted =
+          cluster.queue.counts().keySet().stream().anyMatch(SimulatedFault.class::isInstance);
       putBack.run();
       restoredAt = world.now();
       cluster.changeRules(it -> it.freezeCopy(cluster.queue.instant()));
       cluster.queue.count("database restored");
     }
 
-    private void resume() {
+    private void resume(boolean trustsKeys) {
       if (isRestored() && resumedAt == Long.MAX_VALUE) {
         resumedAt = world.now();
-        cluster.changeRules(SimulatedCatalog::resumeCopy);
+        cluster.changeRules(it -> it.resumeCopy(trustsKeys));
         cluster.sweep();
       }
     }
@@ -260,7 +265,7 @@ record RestoreTheme() implements Theme {
     /** Lets people find an item in the store by its order, whatever key the waiting call has. */
     @Override
     public boolean settle() {
-      resume();
+      resume(false);
       for (SimulatedRun run : cluster.runs()) {
         for (var execution : run.state().live().values()) {
           if (execution.work().sentCall() instanceof TaskState.Calling call
@@ -275,7 +280,8 @@ record RestoreTheme() implements Theme {
     @Override
     public List<Violation> check(Evidence evidence) {
       Map<String, String> rootsByKey = new HashMap<>();
-      cluster.served.forEach(it -> rootsByKey.put(it.call().idempotencyKey(), rootOf(it.call().run().id())));
+      cluster.served.forEach(
+          it -> rootsByKey.put(it.call().idempotencyKey(), rootOf(it.call().run().id())));
       List<Effect> effects = new ArrayList<>(booked);
       evidence.deliveries().stream()
           .filter(it -> it.paid())

@@ -87,6 +87,7 @@ final class SimulatedCatalog {
   private final Map<String, CredentialReservation> reservations = new HashMap<>();
   private List<Freeze> freezes = List.of();
   private List<Freeze> copyFreeze = List.of();
+  private boolean trustsKeys;
   private Optional<Instant> restoredAt = Optional.empty();
   private Map<String, StandingGrant> grants = Map.of();
   private Optional<TenantRules> rules = Optional.empty();
@@ -247,7 +248,8 @@ final class SimulatedCatalog {
   }
 
   /** Lets the copy replace its original, without releasing its earlier work. */
-  void resumeCopy() {
+  void resumeCopy(boolean trusts) {
+    trustsKeys = trusts;
     copyFreeze = List.of();
     rules = Optional.empty();
   }
@@ -306,7 +308,8 @@ final class SimulatedCatalog {
                   new TenantLimits(
                       budgets,
                       Stream.concat(copyFreeze.stream(), freezes.stream()).toList(),
-                      restoredAt),
+                      restoredAt,
+                      trustsKeys),
                   new AccessRules(
                       roles.with(definitionOwners::grantsOf),
                       new PolicySet(List.copyOf(policies.values())),

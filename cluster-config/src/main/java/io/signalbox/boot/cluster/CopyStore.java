@@ -132,10 +132,12 @@ public record CopyStore(Database database, CopyFreeze freeze, FormatLevel level)
   }
 
   @Override
-  public void resume() {
+  public void resume(boolean trustsKeys) {
     // A node of the last release would send the writes of a run whose start is in doubt.
     level.require(13, "Resuming a copy");
-    change("update database_copy set resumed_at = coalesce(resumed_at, now())");
+    change(
+        "update database_copy set resumed_at = coalesce(resumed_at, now())"
+            + (trustsKeys ? ", trusts_keys = true" : ""));
   }
 
   @Override
@@ -165,12 +167,13 @@ public record CopyStore(Database database, CopyFreeze freeze, FormatLevel level)
   private Optional<CopyFreeze.Copy> findCopy(Connection connection) throws SQLException {
     return Sql.first(
         connection,
-        "select reason, found_at, resumed_at from database_copy",
+        "select reason, found_at, resumed_at, trusts_keys from database_copy",
         row ->
             new CopyFreeze.Copy(
                 row.getString("reason"),
                 Sql.instant(row, "found_at"),
                 Sql.optionalInstant(row, "resumed_at"),
+                row.getBoolean("trusts_keys"),
                 count(connection, WAITING_WRITES),
                 this));
   }

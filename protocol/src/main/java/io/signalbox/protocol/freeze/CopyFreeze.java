@@ -48,8 +48,10 @@ public final class CopyFreeze implements Extension {
     /** Returns the tenants that have unfinished runs from before the copy, with their number. */
     Map<String, Integer> countEarlierRuns();
 
-    /** Resumes the copy on all nodes, unless it is resumed or released already. */
-    void resume();
+    /**
+     * Resumes the copy on all nodes, unless it is released. Trust in the keys is never withdrawn.
+     */
+    void resume(boolean trustsKeys);
 
     /** Releases the copy on all nodes. */
     void release();
@@ -87,12 +89,15 @@ public final class CopyFreeze implements Extension {
    *
    * @param reason a sentence that says how it was recognized
    * @param resumedAt when an operator declared that the original has stopped
+   * @param trustsKeys whether idempotent tools and probes settle writes whose keys are only
+   *     probable
    * @param waitingWrites by tenant, the number of restored writes that wait for a person
    */
   public record Copy(
       String reason,
       Instant foundAt,
       Optional<Instant> resumedAt,
+      boolean trustsKeys,
       Map<String, Integer> waitingWrites,
       Store store) {
     public Copy {

@@ -11,9 +11,10 @@ import java.util.function.Predicate;
  * A snapshot of a tenant's budgets and freezes.
  *
  * @param restoredAt when the database was found to be a copy; absent once the copy is released
+ * @param trustsKeys whether an operator has accepted the probable keys of the copy's original
  */
 public record TenantLimits(
-    List<Budget> budgets, List<Freeze> freezes, Optional<Instant> restoredAt) {
+    List<Budget> budgets, List<Freeze> freezes, Optional<Instant> restoredAt, boolean trustsKeys) {
   public static final TenantLimits NONE = new TenantLimits(List.of(), List.of());
 
   public TenantLimits {
@@ -23,7 +24,7 @@ public record TenantLimits(
 
   /** Creates the limits in a database that is no copy. */
   public TenantLimits(List<Budget> budgets, List<Freeze> freezes) {
-    this(budgets, freezes, Optional.empty());
+    this(budgets, freezes, Optional.empty(), false);
   }
 
   /** Returns whether a budget can depend on the field {@code user} of a model request. */

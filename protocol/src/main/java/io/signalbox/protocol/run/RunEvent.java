@@ -1049,7 +1049,8 @@ public sealed interface RunEvent {
    * @param branches the tasks whose course depends on data
    * @param dataMayDiffer whether the data depends on the clock or on a vote
    */
-  record RunRestored(String run, Instant foundAt, RestoreDoubt doubt, List<String> branches, boolean dataMayDiffer)
+  record RunRestored(
+      String run, Instant foundAt, RestoreDoubt doubt, List<String> branches, boolean dataMayDiffer)
       implements RunEvent, OfRestore {
     public RunRestored {
       branches = List.copyOf(branches);
@@ -1061,8 +1062,7 @@ public sealed interface RunEvent {
    *
    * @param within the enclosing executions whose later subtasks it cannot have reached either
    */
-  record DoubtEnded(long id, String task, List<Long> within)
-      implements RunEvent, OfRestore {
+  record DoubtEnded(long id, String task, List<Long> within) implements RunEvent, OfRestore {
     public DoubtEnded {
       within = List.copyOf(within);
     }

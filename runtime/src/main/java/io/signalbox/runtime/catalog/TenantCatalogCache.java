@@ -246,6 +246,8 @@ final class TenantCatalogCache {
   private boolean knowsCopy(Snapshot snapshot) {
     TenantLimits limits = snapshot.rules().limits();
     return limits.restoredAt().equals(copy.flatMap(CopyFreeze::restoredAt))
+        && limits.trustsKeys()
+            == copy.flatMap(CopyFreeze::copy).filter(CopyFreeze.Copy::trustsKeys).isPresent()
         && limits.findCopyFreeze().isPresent() == copy.filter(CopyFreeze::isFrozen).isPresent();
   }
 
@@ -301,7 +303,8 @@ final class TenantCatalogCache {
     List<Budget> budgets = new ArrayList<>();
     // The copy can be released at any moment, so its freeze and its time come from one reading.
     Optional<CopyFreeze.Copy> found = copy.flatMap(CopyFreeze::copy);
-    List<Freeze> freezes = new ArrayList<>(found.flatMap(CopyFreeze.Copy::freeze).stream().toList());
+    List<Freeze> freezes =
+        new ArrayList<>(found.flatMap(CopyFreeze.Copy::freeze).stream().toList());
     Map<String, Guardrail> guardrails = new HashMap<>();
     Map<String, StandingGrant> grants = new HashMap<>();
     List<WorkflowDefinition> scheduled = new ArrayList<>();
@@ -383,7 +386,11 @@ final class TenantCatalogCache {
             agents,
             grants,
             new TaintPolicy(taint),
-            new TenantLimits(budgets, freezes, found.map(CopyFreeze.Copy::foundAt)),
+            new TenantLimits(
+                budgets,
+                freezes,
+                found.map(CopyFreeze.Copy::foundAt),
+                found.filter(CopyFreeze.Copy::trustsKeys).isPresent()),
             accessRules,
             guardrails,
             routes,

@@ -70,7 +70,7 @@ public record FreezeRoutes(ModuleClients modules, CopyFreeze copyFreeze, Instant
                 () ->
                     ProblemException.conflict(
                         "The database is no copy, or has been released, so there is nothing to resume."));
-    copy.store().resume();
+    copy.store().resume(QueryParameters.flag(call, "trustKeys"));
     return ApiResponse.ok(Json.object().put("foundAt", copy.foundAt().toString()));
   }
 

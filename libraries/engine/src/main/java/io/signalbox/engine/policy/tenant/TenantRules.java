@@ -72,7 +72,7 @@ public record TenantRules(
 
   /** Returns the rules of a database that was found to be a copy at this time, if there is one. */
   public TenantRules withRestoredAt(Optional<Instant> foundAt) {
-    return with(new TenantLimits(limits.budgets(), limits.freezes(), foundAt));
+    return with(new TenantLimits(limits.budgets(), limits.freezes(), foundAt, limits.trustsKeys()));
   }
 
   /** Returns the rules that apply once a copy of the database has been released. */
@@ -83,7 +83,7 @@ public record TenantRules(
   /** Returns the rules that apply once a copy of the database has been resumed. */
   public TenantRules afterResume() {
     var freezes = limits.freezes().stream().filter(it -> !it.isOfCopy()).toList();
-    return with(new TenantLimits(limits.budgets(), freezes, restoredAt()));
+    return with(new TenantLimits(limits.budgets(), freezes, restoredAt(), limits.trustsKeys()));
   }
 
   private TenantRules with(TenantLimits others) {

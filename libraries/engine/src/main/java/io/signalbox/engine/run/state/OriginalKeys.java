@@ -1,6 +1,5 @@
 package io.signalbox.engine.run.state;
 
-import java.util.stream.Stream;
 import com.google.common.primitives.Longs;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.definition.CallKind;
@@ -9,9 +8,11 @@ import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.RestoreDoubt;
 import io.signalbox.protocol.run.RunEvent;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Finds the idempotency keys that the original of a restored run has used. A key counts the run's
@@ -24,16 +25,27 @@ import java.util.Set;
  * @param shifts the numbers of added events, in ascending order
  * @param offsets the starts of the ranges of keys, in ascending order
  * @param unusedRange the start of the range for this restore, or 0 if keys stay in their range
- * @param knownBefore the first history number whose key may differ from the original's
+ * @param certainBefore the first history number after the backup. The original may have had events
+ *     that the copy cannot know, such as a repeated request, so later keys are only probable.
+ * @param knownBefore the first history number at which the run may have left the original's course
  * @param branches the tasks whose course depends on data
  * @param hasNewData whether the run has data that the original may not have had
  */
 public record OriginalKeys(
-    String run, List<Shift> shifts, List<Shift> offsets, long unusedRange, long knownBefore, Set<String> branches, boolean hasNewData) {
-  static final OriginalKeys NONE = new OriginalKeys("", List.of(), List.of(), 0, 0, Set.of(), false);
+    String run,
+    List<Shift> shifts,
+    List<Shift> offsets,
+    long unusedRange,
+    long certainBefore,
+    long knownBefore,
+    Set<String> branches,
+    boolean hasNewData) {
+  static final OriginalKeys NONE =
+      new OriginalKeys("", List.of(), List.of(), 0, 0, 0, Set.of(), false);
 
   /** Each second has a range of this size, which is more than the events of a run. */
   private static final long RANGE = 1_000_000;
+
   /** Beyond this number, all events count again, and the keys are no longer known. */
   private static final int MAX_SHIFTS = 1_000;
 
@@ -59,6 +71,7 @@ public record OriginalKeys(
         own.map(OriginalKeys::shifts).orElse(List.of()),
         own.map(OriginalKeys::offsets).orElse(List.of()),
         isJob(state) ? 0 : event.foundAt().getEpochSecond() * RANGE,
+        Math.min(state.nextSeq(), own.map(OriginalKeys::certainBefore).orElse(Long.MAX_VALUE)),
         Math.min(knownBefore, own.map(OriginalKeys::knownBefore).orElse(Long.MAX_VALUE)),
         Set.copyOf(event.branches()),
         event.dataMayDiffer() || own.filter(OriginalKeys::hasNewData).isPresent());
@@ -93,7 +106,12 @@ public record OriginalKeys(
     return numberOf(key).map(it -> run + "-" + (it - at(shifts, it) + at(offsets, it))).orElse(key);
   }
 
-  /** Returns whether the original has sent this call, if at all, under the translated key. */
+  /** Returns whether the call got its key before the backup. */
+  boolean isCertain(String key) {
+    return numberOf(key).filter(it -> it < certainBefore).isPresent();
+  }
+
+  /** Returns whether the translated key is at least probably the original's for this call. */
   boolean isKnown(String key) {
     return numberOf(key).filter(it -> it < knownBefore).isPresent();
   }
@@ -120,18 +138,35 @@ public record OriginalKeys(
       List<Shift> next = new ArrayList<>(shifts);
       next.removeIf(it -> it.from() == seq); // No task has begun since the previous event.
       next.add(new Shift(seq + 1, at(shifts, seq) + 1));
-      return new OriginalKeys(run, next, offsets, range, knownBefore, branches, hasNewData);
+      return new OriginalKeys(
+          run, next, offsetsAfter(event), range, certainBefore, knownBefore, branches, hasNewData);
     }
     boolean isKnown = !isAdded(before, event) && isPredictable(event, after);
     boolean moves = (!isKnown || knownBefore <= seq) && at(offsets, seq) != range;
     return new OriginalKeys(
         run,
         shifts,
-        moves ? Stream.concat(offsets.stream(), Stream.of(new Shift(seq, range))).toList() : offsets,
+        moves
+            ? Stream.concat(offsets.stream(), Stream.of(new Shift(seq, range))).toList()
+            : offsets,
         range,
+        certainBefore,
         isKnown ? knownBefore : Math.min(knownBefore, seq),
         branches,
         hasNewData || bringsData(before, event));
+  }
+
+  /** The probable key of a write that has not happened may be the original's for another one. */
+  private List<Shift> offsetsAfter(RunEvent event) {
+    if (event instanceof RunEvent.DoubtEnded it
+        && it.id() >= certainBefore
+        && it.id() < knownBefore
+        && at(offsets, it.id()) == 0) {
+      return Stream.concat(offsets.stream(), Stream.of(new Shift(it.id(), unusedRange)))
+          .sorted(Comparator.comparingLong(Shift::from))
+          .toList();
+    }
+    return offsets;
   }
 
   /** A job hands its keys to the caller's functions, and the caller's requests decide them. */

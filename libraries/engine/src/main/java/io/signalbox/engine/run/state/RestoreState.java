@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -113,6 +112,11 @@ public record RestoreState(
     return of(state).filter(it -> it.keys.isKnown(key)).isPresent();
   }
 
+  /** Returns whether the call got this key before the backup, so that the original has it too. */
+  public static boolean isCertain(RunState state, String key) {
+    return of(state).filter(it -> it.keys.isCertain(key)).isPresent();
+  }
+
   /** Returns what the executor of a call must know about the restore. */
   public static Optional<Perform.Restored> describe(RunState state, long id, String key) {
     boolean isInDoubt =
@@ -141,10 +145,7 @@ public record RestoreState(
 
   /** Returns the state of a fork, which only keeps the keys of the calls that it continues. */
   static RestoreState ofFork(RunState source, Instant at) {
-    OriginalKeys keys =
-        of(source)
-            .map(RestoreState::keys)
-            .orElse(OriginalKeys.NONE);
+    OriginalKeys keys = of(source).map(RestoreState::keys).orElse(OriginalKeys.NONE);
     return new RestoreState(
         Stage.FORKED, at, Optional.empty(), Compensations.NONE, keys, Map.of(), Map.of());
   }

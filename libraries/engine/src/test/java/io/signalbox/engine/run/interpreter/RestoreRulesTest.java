@@ -71,13 +71,17 @@ class RestoreRulesTest {
   private static RunSimulator freeze(RunSimulator play) {
     play.now = play.now.plus(Duration.ofHours(1));
     var copy = new Freeze(CopyFreeze.FREEZE_ID, Freeze.EVERYTHING, "", "copy", "system", play.now);
-    play.limits = new TenantLimits(List.of(), List.of(copy), Optional.of(play.now));
+    play.limits = new TenantLimits(List.of(), List.of(copy), Optional.of(play.now), false);
     play.effects.clear();
     return play.crash().pass(Duration.ZERO);
   }
 
   private static RunSimulator resume(RunSimulator play) {
-    play.limits = play.rules().afterResume().limits();
+    return resume(play, true);
+  }
+
+  private static RunSimulator resume(RunSimulator play, boolean trustsKeys) {
+    play.limits = new TenantLimits(List.of(), List.of(), play.rules().restoredAt(), trustsKeys);
     return play.pass(Duration.ofSeconds(1));
   }
 
@@ -141,7 +145,7 @@ class RestoreRulesTest {
   private static RunSimulator startNew(String tasks, Optional<RestoreDoubt> doubt, boolean isCopy) {
     RunSimulator play = play(tasks);
     Optional<Instant> foundAt = Optional.of(play.now.minusSeconds(1)).filter(_ -> isCopy);
-    play.limits = new TenantLimits(List.of(), List.of(), foundAt);
+    play.limits = new TenantLimits(List.of(), List.of(), foundAt, true);
     var definition = play.definition();
     var order =
         new StartRun(
@@ -233,7 +237,7 @@ class RestoreRulesTest {
     var job = new LocalCallScenario(true).ask();
     assertThat(job.reply(LocalCallScenario.bash("pay")).verdicts()).containsExactly("allowed");
     job.run.now = job.run.now.plusSeconds(1);
-    job.run.limits = new TenantLimits(List.of(), List.of(), Optional.of(job.run.now));
+    job.run.limits = new TenantLimits(List.of(), List.of(), Optional.of(job.run.now), false);
     assertThat(job.ask("next").reply(LocalCallScenario.bash("ship")).approvals()).hasSize(1);
     job.run.decide(job.approvals().getFirst(), "approve", "user:op", "admin");
     assertThat(job.verdicts()).containsExactly("allowed");
@@ -293,6 +297,40 @@ class RestoreRulesTest {
     assertThat(keys(play)).isEqualTo(Stream.of(0, 1, 3, 4, 5).map(original::get).toList());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"keyed", "probed"})
+  void aProbableKeySettlesAWriteOnlyOnceAnOperatorTrustsIt(String tool) {
+    String key = originalKeys(play(PAUSE + calls(tool))).getFirst();
+    RunSimulator play = resume(freeze(play(PAUSE + calls(tool)).start("{}")), false);
+    assertThat(play.sent()).isEmpty();
+    assertThat(lastUnknown(play).why()).endsWith("probably with the idempotency key " + key);
+
+    assertThat(keys(resume(play, true).pass(Duration.ZERO))).containsExactly(key);
+    assertThat(answer(play).status()).isEqualTo(RunStatus.COMPLETED);
+  }
+
+  @Test
+  void aKeyFromBeforeTheBackupSettlesAWriteWithoutTrust() {
+    for (String tool : List.of("keyed", "probed")) {
+      RunSimulator inFlight = resume(freeze(play(calls(tool)).start("{}")), false);
+      assertThat(keys(inFlight)).isEqualTo(originalKeys(play(calls(tool))));
+    }
+    RunSimulator waiting = resume(freeze(play(calls("approved")).start("{}")), false);
+    assertThat(keys(approve(waiting))).isEqualTo(originalKeys(play(calls("approved"))));
+  }
+
+  @Test
+  void aWriteThatHasNotHappenedGivesUpItsProbableKey() {
+    String tasks = calls("keyed", "keyed");
+    RunSimulator play = resume(freeze(play(PAUSE + tasks).start("{}")), false);
+
+    answer(resolve(play, "retry"));
+
+    assertThat(keys(play))
+        .hasSize(2)
+        .doesNotContainAnyElementsOf(originalKeys(play(PAUSE + tasks)));
+  }
+
   @Test
   void aLostAnswerInTheCopyShiftsNoKey() {
     String tasks = calls("keyed", "keyed");
@@ -345,8 +383,7 @@ class RestoreRulesTest {
     findNothing(play.pass(Duration.ofSeconds(10)));
     assertThat(play.lastSent().mode()).isEqualTo(Perform.Mode.SEND);
     assertThat(asked(answer(play))).isEmpty();
-    assertThat(keys(play).stream().distinct())
-        .isEqualTo(originalKeys(play(PAUSE + calls("probed", "asked"))));
+    assertThat(keys(play)).startsWith(originalKeys(play(PAUSE + calls("probed"))).getFirst());
   }
 
   // The end of the doubt

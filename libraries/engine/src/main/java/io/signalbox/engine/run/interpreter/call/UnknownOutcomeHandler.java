@@ -194,10 +194,9 @@ public record UnknownOutcomeHandler(
     return true;
   }
 
-  /** Sends the writes that have waited only because of a restore, once the copy is released. */
+  /** Sends the writes that have waited only because of a restore, once an operator allows that. */
   public void sendReleased() {
-    Optional<RestoreState> restore =
-        RestoreState.of(context.state()).filter(it -> it.stage() == RestoreState.Stage.RELEASED);
+    Optional<RestoreState> restore = RestoreState.of(context.state());
     for (var due : new TreeMap<>(restore.map(RestoreState::doubted).orElse(Map.of())).entrySet()) {
       TaskExecution execution = context.state().live().get(due.getKey());
       if (context.isBatchFull() || !(context.state().phase() instanceof RunPhase.Running)) {
@@ -207,7 +206,11 @@ public record UnknownOutcomeHandler(
         continue;
       }
       String reason = "an operator has released the copy of the database";
-      if (due.getValue()) {
+      if (restore.orElseThrow().stage() != RestoreState.Stage.RELEASED) {
+        if (new RestoreRules(context).settlesItselfNow(execution, call)) {
+          applyPolicy(execution, call, "an operator trusts the probable keys of restored writes");
+        }
+      } else if (due.getValue()) {
         String by = RestoreRules.RELEASE_ACTOR;
         context.record(
             new RunEvent.CallResolved(

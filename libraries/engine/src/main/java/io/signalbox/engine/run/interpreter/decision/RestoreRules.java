@@ -1,8 +1,6 @@
 package io.signalbox.engine.run.interpreter.decision;
 
 import io.signalbox.engine.definition.RejectionRule;
-import io.signalbox.protocol.definition.FlowDirective;
-import java.util.regex.Pattern;
 import io.signalbox.engine.run.state.CallSideEffects;
 import io.signalbox.engine.run.state.RestoreState;
 import io.signalbox.engine.run.state.RunStartInfo;
@@ -12,6 +10,7 @@ import io.signalbox.engine.run.state.TaskExecution;
 import io.signalbox.engine.run.state.TaskState;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.definition.FlowDirective;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.event.CloudEvent;
@@ -29,7 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 
 /**
  * Applies a restore of the database to a run. The original may have gone on after the backup, so
@@ -110,9 +109,11 @@ public record RestoreRules(DecisionContext context) {
               .map(WorkflowStep::pointer)
               .sorted()
               .toList();
-      boolean dataMayDiffer = context.definition().steps().values().stream().anyMatch(this::mayGiveOtherData);
+      boolean dataMayDiffer =
+          context.definition().steps().values().stream().anyMatch(this::mayGiveOtherData);
       Instant at = foundAt().orElse(context.now());
-      context.record(new RunEvent.RunRestored(context.run().id(), at, doubt, branches, dataMayDiffer));
+      context.record(
+          new RunEvent.RunRestored(context.run().id(), at, doubt, branches, dataMayDiffer));
     }
   }
 
@@ -190,9 +191,20 @@ public record RestoreRules(DecisionContext context) {
             || context.step(execution.task()).source().at(POLICY_POINTER).isTextual();
     return doubt == RestoreDoubt.SAME_KEYS
             && isDeclared
+            && (RestoreState.isCertain(context.state(), call.key())
+                || context.rules().limits().trustsKeys())
             && call.onUnknownOutcome() != OnUnknownOutcome.FAIL
         ? call.onUnknownOutcome()
         : OnUnknownOutcome.ASK;
+  }
+
+  /** Returns whether a write waits for a person only because its key was not trusted then. */
+  public boolean settlesItselfNow(TaskExecution execution, TaskState.Calling call) {
+    return context.rules().limits().trustsKeys()
+        && call.stage() == TaskState.Stage.ASKING
+        && call.doubts() == 1
+        && findDoubt(execution, call).isPresent()
+        && choosePolicy(execution, call) != OnUnknownOutcome.ASK;
   }
 
   /** Returns the reason for the unknown outcome of a write in doubt. */
@@ -201,7 +213,9 @@ public record RestoreRules(DecisionContext context) {
     return "the database was restored, and "
         + switch (findDoubt(execution, call).orElseThrow()) {
           case SAME_KEYS ->
-              "the original may have made this call after the backup, with the idempotency key "
+              "the original may have made this call after the backup, "
+                  + (RestoreState.isCertain(context.state(), call.key()) ? "" : "probably ")
+                  + "with the idempotency key "
                   + key;
           case OTHER_KEYS ->
               "the original may have made this call after the backup. Its idempotency key may differ, so look for the call by its arguments";
@@ -212,7 +226,8 @@ public record RestoreRules(DecisionContext context) {
 
   /**
    * Ends the doubt about a write that is known not to have happened, and about the tasks that the
-   * original could only have reached through it. Compensations stay in doubt, because the original may have made them instead.
+   * original could only have reached through it. Compensations stay in doubt, because the original
+   * may have made them instead.
    */
   public void onAbsent(TaskExecution execution, TaskState.Calling call) {
     Optional<RestoreDoubt> doubt = findDoubt(execution, call);
@@ -240,8 +255,10 @@ public record RestoreRules(DecisionContext context) {
   private boolean mayBypass(TaskExecution outer, TaskExecution inner) {
     return switch (outer.work()) {
       case TaskState.Mapping _, TaskState.Calling _ -> true;
-      case TaskState.Forking _ when taskOf(outer) instanceof WorkflowTask.Fork it && it.compete() -> true;
-      default -> !isOnOriginalCourse(inner) && (isConditional(inner.task()) || mayLoopOtherwise(outer));
+      case TaskState.Forking _ when taskOf(outer) instanceof WorkflowTask.Fork it && it.compete() ->
+          true;
+      default ->
+          !isOnOriginalCourse(inner) && (isConditional(inner.task()) || mayLoopOtherwise(outer));
     };
   }
 
