@@ -25,6 +25,7 @@ import io.signalbox.runtime.catalog.StoredDefinitions.Task;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -62,6 +63,9 @@ record Release07Check(
     stored.ofKind(ResourceId.WORKFLOW).forEach(this::checkWorkflow);
     stored.tasks().forEach(this::checkTask);
     stored
+        .ofKind(ResourceId.OPENAPI_SERVICE)
+        .forEach(it -> checkHost(it.id().describe(), it.resource().body().path("baseUrl")));
+    stored
         .ofKind(ResourceId.HOOK)
         .forEach(it -> check.add(UpgradeFinding.HOOK_REMEMBERS_LONGER, it.id().describe()));
     stored
@@ -73,7 +77,7 @@ record Release07Check(
   }
 
   private void checkAgent(ResourceId id, AgentDefinition agent) {
-    for (Guardrail guardrail : findGuardrails(agent).toList()) {
+    for (Guardrail guardrail : findGuardrails(agent, _ -> true).toList()) {
       String subject = "%s, under guardrail '%s'".formatted(id.describe(), guardrail.name());
       if (restoresValues(guardrail)) {
         check.add(UpgradeFinding.REPLY_HAS_REAL_VALUES, subject);
@@ -92,12 +96,13 @@ record Release07Check(
         .forEach(it -> check.add(UpgradeFinding.WRITES_TAKE_TURNS, "tool '" + it.name() + "'"));
   }
 
-  private Stream<Guardrail> findGuardrails(AgentDefinition agent) {
+  /** A guardrail that the agent names applies whatever its own scope is. */
+  private Stream<Guardrail> findGuardrails(AgentDefinition agent, Predicate<Guardrail> isInScope) {
     return stored
         .all(Guardrail.class)
         .filter(
             it ->
-                covers(it.agents(), agent.name())
+                (covers(it.agents(), agent.name()) && isInScope.test(it))
                     || agent.abilities().guardrails().contains(it.name()));
   }
 
@@ -138,8 +143,8 @@ record Release07Check(
     List<String> namespaces = reach.stream().flatMap(it -> it.namespace().stream()).toList();
     for (Entry entry : used) {
       if (entry.parsed() instanceof AgentDefinition agent
-          && findGuardrails(agent)
-              .filter(it -> namespaces.stream().anyMatch(name -> covers(it.namespaces(), name)))
+          && findGuardrails(
+                  agent, it -> namespaces.stream().anyMatch(name -> covers(it.namespaces(), name)))
               .anyMatch(Release07Check::restoresValues)) {
         check.add(
             UpgradeFinding.WORKFLOW_SENDS_REAL_VALUES,

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.catalog;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.engine.definition.DefinitionReadResult;
 import io.signalbox.engine.definition.DefinitionReader;
 import io.signalbox.engine.definition.RejectionRule;
@@ -129,7 +130,7 @@ record StoredDefinitions(Map<ResourceId, Entry> entries, List<ResourceId> unread
           : Optional.empty();
     }
     if (!TYPES.containsKey(resource.kind())) {
-      return Optional.of(resource.body());
+      return Optional.of(resource.body()).filter(JsonNode::isObject);
     }
     try {
       return Optional.ofNullable(
