@@ -6,14 +6,18 @@ tools/fine-search: {kind: http, description: d, config: {method: get, url: 'http
 tools/pay: {kind: http, description: d, risk: write, config: {method: post, url: 'https://bank.test/pay'}, approvers: ['role:admin']}
 tools/fine-pay: {kind: http, description: d, risk: write, config: {method: post, url: 'http://127.0.0.1:1'}, approvers: ['role:admin'], approval: {escalate: [{after: PT1H, to: ['user:ada']}]}}
 tools/wire: {kind: http, description: d, risk: write, config: {method: post, url: 'http://127.0.0.1:1'}, approvers: ['role:admin'], approval: {escalate: [{after: PT1H, to: ['user:ada']}]}}
+openapi-services/shop: {baseUrl: 'https://shop.test', operations: [list], document: {openapi: 3.0.3, info: {title: t, version: '1'}, paths: {/items: {get: {operationId: list, responses: {'200': {description: d}}}}}}}
 
 agents/summary: {model: scripted/x, script: [{reply: done}]}
 agents/fine-summary: {model: scripted/x, script: [{reply: done}]}
+agents/scoped: {model: scripted/x, script: [{reply: done}]}
 agents/fine-plain: {model: scripted/x, script: [{reply: done}], tools: [fine-search, pay], stopLoops: true}
 agents/clerk: {model: scripted/x, script: [{reply: done}], tools: [search], stopLoops: false}
 guardrails/private: {agents: [summary], checks: [{detector: personal, on: [input], action: redact}], reveal: {tools: [pay]}}
 guardrails/fine-private: {agents: [fine-summary], checks: [{detector: personal, on: [input, output], action: redact}]}
 guardrails/watch: {agents: [clerk], checks: [{detector: personal, on: [input], action: flag}]}
+guardrails/elsewhere: {namespaces: [other], agents: [scoped], checks: [{detector: personal, on: [input], action: redact}]}
+agents/named: {model: scripted/x, script: [{reply: done}], guardrails: [elsewhere]}
 taint-rules/ask: {agents: [clerk], onSteered: confirm}
 taint-rules/deny: {agents: [summary], onSteered: block}
 
@@ -39,6 +43,10 @@ forward:
   do: [sum: {call: agent, with: {agent: summary, message: m}}, tell: {call: http, with: {method: post, endpoint: 'https://crm.test', body: '${ . }'}}]
 fine-forward:
   do: [sum: {call: agent, with: {agent: fine-summary, message: m}}, tell: {call: http, with: {method: post, endpoint: 'http://127.0.0.1:1'}}]
+forward-named:
+  do: [sum: {call: agent, with: {agent: named, message: m}}, tell: {call: tool, with: {tool: fine-search}}]
+fine-elsewhere:
+  do: [sum: {call: agent, with: {agent: scoped, message: m}}, tell: {call: tool, with: {tool: fine-search}}]
 fine-inside:
   do: [sum: {call: agent, with: {agent: summary, message: m}}]
 delegate:

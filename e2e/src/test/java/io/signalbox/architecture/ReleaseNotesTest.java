@@ -26,6 +26,8 @@ final class ReleaseNotesTest {
 
   private static final Pattern CODES = Pattern.compile("`\\w+`(, `\\w+`)*");
   private static final Pattern SENTENCE = Pattern.compile("\\S+( \\S+){3,}\\.");
+  private static final Pattern LIST_ITEM = Pattern.compile(" *([-*+]|\\d+\\.) ");
+  private static final Pattern TABLE_HEAD = Pattern.compile("\\| Change \\||\\|---");
   private static final int MAX_USES_OF_A_REASON = 2;
 
   private static final Map<String, String> FINDINGS =
@@ -62,6 +64,8 @@ final class ReleaseNotesTest {
   @ValueSource(
       strings = {
         "- It changes.",
+        "1. It changes.",
+        "|It changes.|Adapt.|None.|",
         "| It changes. | Adapt. |",
         "| It changes. | Adapt. | |",
         "| It changes. | Adapt. | None. |",
@@ -90,9 +94,9 @@ final class ReleaseNotesTest {
     for (String line : notes.lines().toList()) {
       if (line.startsWith("## ")) {
         section = line.substring(3);
-      } else if (line.startsWith("- ") && !section.equals("New")) {
+      } else if (LIST_ITEM.matcher(line).lookingAt() && !section.equals("New")) {
         mistakes.add("Make this change a row of a table: " + line);
-      } else if (line.startsWith("| ") && !line.startsWith("| Change |")) {
+      } else if (line.startsWith("|") && !TABLE_HEAD.matcher(line).lookingAt()) {
         List<String> cells = Splitter.onPattern("(?<!\\\\)\\|").trimResults().splitToList(line);
         String check = cells.size() == 5 ? cells.get(3) : "";
         if (CODES.matcher(check).matches()) {

@@ -140,12 +140,14 @@ class UpgradeCheckJourney {
     sql(
         """
         update resource set body = '{"do": 1}', tenant = 'other' where name = 'notice';
-        update resource set body = replace(body::text, 'history.sum', 'gone')::json where name = 'day'
+        update resource set body = replace(body::text, 'history.sum', 'gone')::json where name = 'day';
+        update resource set body = (body::jsonb - 'config')::json where (kind, name) = ('tool', 'tip')
         """);
     assertThat(findingsUpTo06(""))
         .containsExactly(
             RISES_FROM_9,
             "definition_unreadable: policy 'day'",
+            "definition_unreadable: tool 'tip'",
             "definition_unreadable: workflow 'shop/notice' in tenant other");
   }
 

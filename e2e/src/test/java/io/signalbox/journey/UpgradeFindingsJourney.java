@@ -41,6 +41,9 @@ class UpgradeFindingsJourney {
       format_level_rises: format level 9 becomes 12
       decision_unread: task 'sign' of workflow 'journey/blind'
       workflow_sends_real_values: workflow 'journey/forward', which asks agent 'summary'
+      workflow_sends_real_values: workflow 'journey/forward-named', which asks agent 'named'
+      reply_has_real_values: agent 'named', under guardrail 'elsewhere'
+      reply_has_real_values: agent 'scoped', under guardrail 'elsewhere'
       reply_has_real_values: agent 'summary', under guardrail 'private'
       input_check_covers_results: agent 'clerk', under guardrail 'watch'
       pseudonym_must_resolve: guardrail 'private'
@@ -59,6 +62,7 @@ class UpgradeFindingsJourney {
       hook_remembers_longer: signalbox.http.hooks.jira
       http1_is_default: bank.test of tool 'pay'
       http1_is_default: crm.test of workflow 'journey/forward'
+      http1_is_default: shop.test of OpenAPI service 'shop'
       get_write_not_resent: tool 'search'
       route_asks_for_stream: model route 'slow'
       link_needs_assets: channel 'open'
@@ -149,14 +153,12 @@ class UpgradeFindingsJourney {
   }
 
   private static void write(Client admin, String job, String params) throws Exception {
-    String call = "{jsonrpc: '2.0', id: %d, method: tools/call, params: %s}".formatted(params.hashCode(), params);
+    String call =
+        "{jsonrpc: '2.0', id: %d, method: tools/call, params: %s}"
+            .formatted(params.hashCode(), params);
     JsonNode reply =
         admin
-            .post(
-                "/jobs/" + job + "/mcp?hold=1",
-                call,
-                "Signalbox-Process",
-                "a")
+            .post("/jobs/" + job + "/mcp?hold=1", call, "Signalbox-Process", "a")
             .expect(200)
             .json();
     assertThat(reply.has("result")).as(reply.toString()).isTrue();

@@ -27,6 +27,7 @@ import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.reference.ResourceReference;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.storage.Sql;
+import java.lang.reflect.RecordComponent;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The latest versions of a tenant's definitions, as this release understands them. Unlike the
@@ -135,12 +137,34 @@ record StoredDefinitions(Map<ResourceId, Entry> entries, List<ResourceId> unread
     try {
       return Optional.ofNullable(
               Json.MAPPER.convertValue(resource.body(), TYPES.get(resource.kind())))
+          .filter(StoredDefinitions::isComplete)
           .filter(
               it ->
                   !(it instanceof Policy policy)
                       || CompiledPolicy.compile(policy).policy().isPresent());
     } catch (IllegalArgumentException _) {
       return Optional.empty();
+    }
+  }
+
+  /** A required field that is missing from the JSON becomes null, on which a check would fail. */
+  private static boolean isComplete(@Nullable Object value) {
+    return switch (value) {
+      case null -> false;
+      case Optional<?> it -> it.stream().allMatch(StoredDefinitions::isComplete);
+      case List<?> it -> it.stream().allMatch(StoredDefinitions::isComplete);
+      case Record it ->
+          Stream.of(it.getClass().getRecordComponents())
+              .allMatch(component -> isComplete(readComponent(it, component)));
+      default -> true;
+    };
+  }
+
+  private static @Nullable Object readComponent(Record record, RecordComponent component) {
+    try {
+      return component.getAccessor().invoke(record);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("The field " + component + " cannot be read.", e);
     }
   }
 
