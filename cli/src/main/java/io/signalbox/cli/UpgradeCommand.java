@@ -74,6 +74,10 @@ final class UpgradeCommand extends ServerCommand {
       StatusCommand.printFinding("Attention: ", item, out);
       out.println("");
     }
+    for (JsonNode item : check.path("inEffect")) {
+      StatusCommand.printFinding("Already in effect: ", item, out);
+      out.println("");
+    }
     out.println("The upgrade check cannot see:");
     check.path("unseen").forEach(it -> out.println("  - ", it.asText()));
     out.println("");

@@ -74,6 +74,7 @@ public final class UpgradeCheckCommand {
       List<String> errors = String.valueOf(e.getMessage()).lines().toList();
       return new UpgradeReport(
           List.of(UpgradeFinding.SETTING_INVALID.toItem(errors)),
+          List.of(),
           List.of("The database, which is not read while the settings are invalid."));
     }
   }
@@ -108,14 +109,17 @@ public final class UpgradeCheckCommand {
     if (report.items().isEmpty()) {
       lines.addAll(List.of("No definition, key or setting is known to need attention.", ""));
     }
-    for (UpgradeReport.Item item : report.items()) {
-      lines.add("Attention: " + item.detail());
-      // The name of a task can hold characters that would control the terminal.
-      item.subjects().forEach(it -> lines.add("  - " + it.replaceAll("[\\p{Cc}\\p{Cf}]", "?")));
-      lines.addAll(List.of("  Remedy: " + item.remedy(), ""));
-    }
+    report.items().forEach(it -> describe("Attention: ", it, lines));
+    report.inEffect().forEach(it -> describe("Already in effect: ", it, lines));
     lines.add("The upgrade check cannot see:");
     report.unseen().forEach(it -> lines.add("  - " + it));
     return String.join("\n", lines);
+  }
+
+  private static void describe(String label, UpgradeReport.Item item, List<String> lines) {
+    lines.add(label + item.detail());
+    // The name of a task can hold characters that would control the terminal.
+    item.subjects().forEach(it -> lines.add("  - " + it.replaceAll("[\\p{Cc}\\p{Cf}]", "?")));
+    lines.addAll(List.of("  Remedy: " + item.remedy(), ""));
   }
 }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Builds the upgrade report from a database and a node's settings, both for the command and for a
@@ -98,8 +99,20 @@ final class UpgradeInspector {
         UpgradeCheck.findChangesOfHookIn08(hook.getValue()).forEach(it -> found.put(it, setting));
       }
     }
-    var items = found.keySet().stream().map(it -> it.toItem(List.copyOf(found.get(it))));
-    return new UpgradeReport(items.toList(), unseen);
+    // The check of release 0.7 did not name these workflows, so their operators may not know.
+    Map<Boolean, List<UpgradeReport.Item>> byIsInEffect =
+        found.keySet().stream()
+            .collect(
+                Collectors.partitioningBy(
+                    it ->
+                        it == UpgradeFinding.WORKFLOW_SENDS_REAL_VALUES
+                            && level >= UpgradeCheck.LEVEL_OF_07,
+                    Collectors.mapping(
+                        it -> it.toItem(List.copyOf(found.get(it))), Collectors.toList())));
+    return new UpgradeReport(
+        byIsInEffect.getOrDefault(false, List.of()),
+        byIsInEffect.getOrDefault(true, List.of()),
+        unseen);
   }
 
   private static URI publicUrl(Config config) {

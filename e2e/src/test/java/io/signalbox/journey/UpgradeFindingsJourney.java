@@ -180,6 +180,14 @@ class UpgradeFindingsJourney {
   }
 
   @Test
+  void realValuesThatAreSentAlreadyAreNamedWithoutFailingTheCheck() throws Exception {
+    sql("update format_level set level = 13");
+
+    assertThat(new UpgradeCheckSession(DATABASE, data, ENVIRONMENT).check(SETTINGS).expect(0))
+        .containsSubsequence("Already in effect: ", "workflow 'journey/forward'");
+  }
+
+  @Test
   void settingsThatKeepTheirMeaningAreNotNamed() throws Exception {
     assertThat(findingsAt(9, "signalbox.http.admission.model-queue-timeout = 400ms"))
         .noneMatch(it -> it.matches("(telemetry|link_needs|model_calls_queue).*"));

@@ -6115,17 +6115,17 @@ components:
           description: The result of the upgrade check, if the request asked for it.
           required: [items, unseen]
           properties:
-            items:
-              type: array
-              items:
-                type: object
-                required: [code, detail, remedy, subjects]
-                properties:
-                  code: {type: string, description: A stable name of the change.}
-                  detail: {type: string}
-                  remedy: {type: string}
-                  subjects: {type: array, items: {type: string}, description: "The affected definitions, keys or settings."}
+            items: {type: array, items: {$ref: "#/components/schemas/UpgradeFinding"}}
+            inEffect: {type: array, items: {$ref: "#/components/schemas/UpgradeFinding"}, description: The changes of earlier releases that may still do harm.}
             unseen: {type: array, items: {type: string}, description: The changes that the check cannot detect.}
+    UpgradeFinding:
+      type: object
+      required: [code, detail, remedy, subjects]
+      properties:
+        code: {type: string, description: A stable name of the change.}
+        detail: {type: string}
+        remedy: {type: string}
+        subjects: {type: array, items: {type: string}, description: "The affected definitions, keys or settings."}
     WorkflowRef:
       type: object
       required: [namespace, name, version]

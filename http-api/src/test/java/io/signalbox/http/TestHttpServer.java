@@ -165,7 +165,7 @@ final class TestHttpServer {
 
     @Override
     public UpgradeReport check() {
-      return new UpgradeReport(List.of(), List.of());
+      return new UpgradeReport(List.of(), List.of(), List.of());
     }
 
     @Override

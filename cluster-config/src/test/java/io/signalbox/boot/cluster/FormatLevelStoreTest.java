@@ -103,7 +103,7 @@ class FormatLevelStoreTest {
 
   private FormatLevelStore start() throws Exception {
     return FormatLevelStore.start(
-        node.system, DATABASE.database(), () -> new UpgradeReport(List.of(), List.of()));
+        node.system, DATABASE.database(), () -> new UpgradeReport(List.of(), List.of(), List.of()));
   }
 
   /** Adds a member. A heartbeat in the future keeps it connected for the whole test. */

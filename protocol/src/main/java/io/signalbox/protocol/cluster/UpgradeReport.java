@@ -5,11 +5,13 @@ import java.util.List;
 /**
  * What needs attention when a database moves to this release.
  *
+ * @param inEffect the changes that the database has been through, but that may still do harm
  * @param unseen sentences about the changes that the check cannot detect
  */
-public record UpgradeReport(List<Item> items, List<String> unseen) {
+public record UpgradeReport(List<Item> items, List<Item> inEffect, List<String> unseen) {
   public UpgradeReport {
     items = List.copyOf(items);
+    inEffect = List.copyOf(inEffect);
     unseen = List.copyOf(unseen);
   }
 

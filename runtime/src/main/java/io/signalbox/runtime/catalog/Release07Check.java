@@ -135,6 +135,14 @@ record Release07Check(
         .anyMatch(new ResourceId(ResourceId.TOOL, "github.set-verdict")::equals)) {
       check.add(UpgradeFinding.REVIEW_HAS_HOLES, workflow.id().describe());
     }
+  }
+
+  /** Finds the workflows that may send values which used to be redacted. */
+  void findRealValuesSent() {
+    stored.ofKind(ResourceId.WORKFLOW).forEach(this::checkRedaction);
+  }
+
+  private void checkRedaction(Entry workflow) {
     Set<ResourceId> reach = stored.findReach(workflow.id());
     List<Entry> used = reach.stream().flatMap(it -> stored.find(it).stream()).toList();
     if (used.stream().flatMap(Entry::tasks).noneMatch(Release07Check::sendsOutside)) {

@@ -126,8 +126,10 @@ public final class UpgradeCheck {
           check.checkStdioServers();
         }
       }
+      var release07 = new Release07Check(check, check.stored, settings);
+      release07.findRealValuesSent();
       if (level < LEVEL_OF_07) {
-        new Release07Check(check, check.stored, settings).run();
+        release07.run();
       }
       if (level < LEVEL_OF_08) {
         new Release08Check(check, check.stored).run();

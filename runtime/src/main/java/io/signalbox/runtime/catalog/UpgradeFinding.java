@@ -95,8 +95,8 @@ public enum UpgradeFinding {
 
   // The changes of release 0.7
   WORKFLOW_SENDS_REAL_VALUES(
-      "These workflows ask an agent whose messages are redacted, and also call outside the gateway. The reply had pseudonyms, and has the real values once a node of this release has started. A task that passes it on then sends those values.",
-      "Add the stage output to the guardrail's check before the upgrade, unless every receiver may see the values."),
+      "These workflows ask an agent whose messages are redacted, and also call outside the gateway. The reply had pseudonyms up to release 0.6, and has the real values in later releases. A task that passes it on sends those values.",
+      "Add the stage output to the guardrail's check, unless every receiver may see the values."),
   REPLY_HAS_REAL_VALUES(
       "The sessions of these agents now keep the original of a redacted message, and their replies show real values instead of pseudonyms.",
       "To hide the values in replies, add the stage output to the guardrail's check. Apply the guardrail to every agent that gets such a reply."),
