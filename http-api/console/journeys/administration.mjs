@@ -85,6 +85,12 @@ export const administrationJourneys = {
     const { id } = await env.run(name).finally(() => bank.close())
     const page = await open('/')
     await user.press(page, 'link', 'Resolve')
+    // After a restore, the other system knows the call by another key than its ID.
+    const run = await env.request('GET', `/v1/runs/${id}`)
+    await page.route(`**/v1/runs/${id}`, (route) => route.fulfill({ json: { ...run, waitingFor: [{ ...run.waitingFor[0], idempotencyKey: 'before-7' }] } }))
+    await page.reload()
+    await page.getByText('The idempotency key of the call is before-7').waitFor()
+    await page.unrouteAll()
     await user.write(page, /^Reason/, 'It is on the statement')
     await user.press(page, 'button', 'Mark as succeeded')
     assert.equal((await env.ended(id)).status, 'completed')

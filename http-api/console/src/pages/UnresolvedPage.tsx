@@ -1,6 +1,7 @@
 import { Link } from '@tanstack/react-router'
 import { gateway, unwrap } from '../api/gateway'
 import { usePages } from '../operate/usePages'
+import { withVisibleCodes } from '../ui/invisible'
 import { Page } from '../ui/Shell'
 import { Card, Table } from '../ui/Table'
 
@@ -34,7 +35,11 @@ export default function UnresolvedPage() {
               ),
             },
             { name: 'Tool', wraps: true, show: ({ target }) => target },
-            { name: 'Arguments', wraps: true, show: (call) => <code>{JSON.stringify(call.arguments)}</code> },
+            {
+              name: 'Arguments',
+              wraps: true,
+              show: (call) => <code>{withVisibleCodes(JSON.stringify(call.arguments) ?? '')}</code>,
+            },
             { name: 'Idempotency key', wraps: true, show: ({ idempotencyKey }) => <code>{idempotencyKey}</code> },
             { name: 'Reason', wraps: true, show: ({ reason, code }) => reason ?? code.replaceAll('_', ' ') },
           ]}

@@ -7,6 +7,7 @@ import { SafeDefaultsForm } from '../teams/SafeDefaultsForm'
 import { SeparationForm } from '../teams/SeparationForm'
 import { Notice } from '../ui/Notice'
 import { StatusBadge } from '../ui/StatusBadge'
+import { withVisibleCodes } from '../ui/invisible'
 import css from './HomePage.module.css'
 
 const SHOWN = 5
@@ -35,7 +36,7 @@ export function UnsafeStates() {
             {subjects.length > 0 && (
               <ul>
                 {subjects.slice(0, SHOWN).map((subject) => (
-                  <li key={subject}>{subject}</li>
+                  <li key={subject}>{withVisibleCodes(subject)}</li>
                 ))}
                 {subjects.length > SHOWN && (
                   <li>

@@ -35,7 +35,7 @@ export function ResolveOutcome({ run, hold }: { run: Run; hold: Schemas['Waiting
       <StatusBadge state="unknown" word={false} />
       <div>
         <h2>Did “{isJob(run) ? hold.what : stepHeading(hold.task)}” take effect?</h2>
-        <p>Check the target system first{hold.id && <>. The idempotency key of the call is <code>{hold.id}</code></>}.</p>
+        <p>Check the target system first{hold.id && <>. The idempotency key of the call is <code>{hold.idempotencyKey ?? hold.id}</code></>}.</p>
         <TextField value={reason} onChange={setReason}><Label>Reason {asked && reason.trim() === '' && <span>describe how you verified the outcome</span>}</Label><Input /></TextField>
         <TextField value={result} onChange={setResult}><Label>{isJob(run) ? 'Result for the agent' : 'Result for later steps and compensations'}, as text or JSON, if the call succeeded</Label><Input /><Text slot="description" className="quiet">It cannot be added later. Leave it empty only if nothing reads it.</Text></TextField>
         <div className={css.acts}>

@@ -45,7 +45,7 @@ export function describeStatus(run: Run, approval: Approval | undefined, now: nu
       const yes = votes(approval).filter(({ decision }) => decision === 'approve').map(({ by }) => name(by))
       return { title: `Waiting for ${yes.length ? 'one more approval from ' : ''}${formatApprovers(approval.approvers)}`, lead: `Request: “${approval.title}”${/[.?!]$/.test(approval.title) ? '' : '.'}${yes.length ? ` ${joinWords(yes)} approved.` : ''} ${until ? `Open${until}.` : 'The request does not expire.'}` }
     }
-    case 'outcome': return { title: `The outcome of ${isGenerated(run) ? 'a call' : `“${stepHeading(hold.task)}”`} is unknown`, lead: `The response from ${hold.what} was lost. The call is not retried until you resolve it.` }
+    case 'outcome': return { title: `The outcome of ${isGenerated(run) ? 'a call' : `“${stepHeading(hold.task)}”`} is unknown`, lead: `The call to ${hold.what} may have taken effect. It is not retried until you resolve it.` }
     case 'timer': return { title: hold.until ? `Waiting until ${moment(hold.until)}` : 'Waiting', lead: `At step “${stepHeading(hold.task)}”. The run continues automatically.` }
     case 'event': return { title: `Waiting for ${hold.what}`, lead: `At step “${stepHeading(hold.task)}”${until && `,${until}`}. The run continues when the event arrives.` }
     case 'queue': return { title: 'Waiting for its turn', lead: 'Another run has the same key. This run begins when the runs ahead of it have ended.' }

@@ -40,6 +40,11 @@ describe('a history summarized as steps', () => {
     expect(calls).toMatchObject([{ key: 'k', attempts: 2, state: 'succeeded', answer: { id: 7 }, at: at(0) }])
   })
 
+  it('marks the calls whose keys a restore may have shifted', () => {
+    const { calls } = summarize(events(['tool.called', '/do/0/book', { key: 'a' }], ['workflow.restored', ''], ['tool.called', '/do/1/pay', { key: 'b' }]))
+    expect(calls.map((it) => it.followsRestore)).toEqual([false, true])
+  })
+
   it('shows the state that the gateway reports for a call', () => {
     const [sent, rejected] = events(['tool.called', '/do/0/pay', { id: 2, key: 'k' }], ['approval.decided', '/do/0/pay', { id: 2 }])
     expect(summarize([{ ...sent!, callState: 'sent' }, { ...rejected!, callState: 'rejected' }]).calls).toMatchObject([{ state: 'rejected' }])

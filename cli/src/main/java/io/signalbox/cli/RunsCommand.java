@@ -91,6 +91,9 @@ final class RunsCommand extends PageCommand {
       boolean isForCaller = wait.path("kind").asText().equals("caller");
       String subject =
           (isForCaller ? "" : wait.path("id").asText("") + " ") + wait.path("what").asText("");
+      if (wait.hasNonNull("idempotencyKey")) {
+        subject += JsonText.fill(wait, ", with the idempotency key {idempotencyKey}");
+      }
       out.println(AnsiStyle.YELLOW.apply("waits"), JsonText.fill(wait, "    for {kind} "), subject);
     }
     if (run.hasNonNull("error")) {

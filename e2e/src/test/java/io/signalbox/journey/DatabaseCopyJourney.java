@@ -225,7 +225,8 @@ class DatabaseCopyJourney {
       server.database("again").execute("update format_level set level = 12");
       server
           .database("again")
-          .execute("update event_journal set event_payload = 'x' where persistence_id like '%|invoice'");
+          .execute(
+              "update event_journal set event_payload = 'x' where persistence_id like '%|invoice'");
       try (GatewayNode node = LiveGateway.start(data, again, settings)) {
         Client client = client(node);
         assertThat(findCopyState(client)).as("a copy of a resumed copy is frozen").isPresent();

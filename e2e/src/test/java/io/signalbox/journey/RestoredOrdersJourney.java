@@ -63,10 +63,10 @@ class RestoredOrdersJourney {
       try (GatewayNode node = LiveGateway.start(data, restored, settings)) {
         Client client = client(node);
         CliSession cli = CliSession.of(client, data.resolve("cli"));
-        assertThat(cli.runAsProcess("runs", "why", "settled").text()).contains("signalbox server resume");
-        String[] resolve = {"runs", "resolve", "told", "succeeded", "--reason", "Seen."};
-        assertThat(cli.runAsProcess(resolve).text())
+        assertThat(cli.runAsProcess("runs", "why", "settled").text())
             .contains("signalbox server resume");
+        String[] resolve = {"runs", "resolve", "told", "succeeded", "--reason", "Seen."};
+        assertThat(cli.runAsProcess(resolve).text()).contains("signalbox server resume");
         client.post("/v1/runs/cancelled/cancel", "{}");
         approve(client, "told");
         for (String task : List.of("pay", "ship", "bill")) {
@@ -82,6 +82,7 @@ class RestoredOrdersJourney {
         String key = client.waiting("settled", "outcome").findValue("idempotencyKey").asText();
         assertThat(keys(shop, "/ship")).contains(key);
         assertThat(cli.run("runs", "why", "settled").text()).contains("restored", key);
+        assertThat(cli.run("runs", "settled").text()).contains("idempotency key " + key);
         Eventually.get(
             "the listed write", () -> cli.run("runs", "unresolved").text(), it -> it.contains(key));
         Path file = data.resolve("outcomes.txt");
@@ -129,7 +130,9 @@ class RestoredOrdersJourney {
     shop.on(
         "/bill",
         request -> {
-          shop.on("/bills/" + request.header("Idempotency-Key").orElseThrow(), _ -> Said.json(200, "{}"));
+          shop.on(
+              "/bills/" + request.header("Idempotency-Key").orElseThrow(),
+              _ -> Said.json(200, "{}"));
           return Said.json(200, "{}");
         });
     client.deploy("orders", ORDER);
@@ -140,7 +143,9 @@ class RestoredOrdersJourney {
   }
 
   private static List<String> keys(RecordingService shop, String path) {
-    return shop.received(path).stream().map(it -> it.header("Idempotency-Key").orElseThrow()).toList();
+    return shop.received(path).stream()
+        .map(it -> it.header("Idempotency-Key").orElseThrow())
+        .toList();
   }
 
   private static void approve(Client client, String run) throws Exception {

@@ -301,7 +301,8 @@ final class TenantCatalogCache {
     List<Budget> budgets = new ArrayList<>();
     // The copy can be released at any moment, so its freeze and its time come from one reading.
     Optional<CopyFreeze.Copy> found = copy.flatMap(CopyFreeze::copy);
-    List<Freeze> freezes = new ArrayList<>(found.flatMap(CopyFreeze.Copy::freeze).stream().toList());
+    List<Freeze> freezes =
+        new ArrayList<>(found.flatMap(CopyFreeze.Copy::freeze).stream().toList());
     Map<String, Guardrail> guardrails = new HashMap<>();
     Map<String, StandingGrant> grants = new HashMap<>();
     List<WorkflowDefinition> scheduled = new ArrayList<>();

@@ -102,8 +102,7 @@ public record UnknownOutcomeRoutes(ModuleClients modules) {
           Json.object().put("run", row.id()).put("task", wait.task()).put("call", key);
       JsonNode cause = facts.causes().getOrDefault(key, Json.object());
       item.put("idempotencyKey", wait.idempotencyKey().orElse(key));
-      item.put(
-          "code", cause.path("code").asText(ErrorCode.OUTCOME_UNKNOWN.id()));
+      item.put("code", cause.path("code").asText(ErrorCode.OUTCOME_UNKNOWN.id()));
       item.set("resolvedCalls", Json.tree(facts.resolved()));
       if (mayRead) {
         item.put("target", wait.what()).put("reason", cause.path("why").asText());

@@ -52,7 +52,8 @@ public record WorkflowScheduler(
         "%s/%s due at %s"
             .formatted(firing.workflow().namespace(), firing.workflow().name(), firing.due());
     EntityRef<RunCommand> run = sharding.entityRefFor(RunCommand.KEY, firing.run().text());
-    // The original may have run beside its frozen copy, and fired whatever was due until the resume.
+    // The original may have run beside its frozen copy, and fired whatever was due until the
+    // resume.
     Optional<Instant> resumedAt = copy.copy().flatMap(CopyFreeze.Copy::resumedAt);
     StartRun start =
         firing.startCommand().withDoubt(resumedAt.filter(firing.due()::isBefore).isPresent());
