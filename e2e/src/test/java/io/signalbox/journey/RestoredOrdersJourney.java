@@ -97,7 +97,9 @@ class RestoredOrdersJourney {
         client.waiting("open", "outcome");
         client.waiting("cancelled", "outcome");
 
-        cli.run("resources", "delete", "freeze", "database-copy").expect(0);
+        // A resumed copy lists no freeze, so an old procedure cannot send its writes by mistake.
+        cli.run("resources", "delete", "freeze", "database-copy").expect(1);
+        client.send("DELETE", "/v1/freezes/database-copy", "").expect(204);
 
         client.completed("open");
         assertThat(cli.run("runs", "why", "cancelled").text()).contains("failed to skip it");
