@@ -114,7 +114,7 @@ class RestoredOrdersJourney {
   }
 
   private void placeOrders(Client client, RecordingService shop) throws Exception {
-    String probe = ", probe: {url: '" + shop.url() + "/bills/{idempotencyKey}'}";
+    String probe = ", probe: {url: '" + shop.url() + "/found/{idempotencyKey}'}";
     for (String tool : List.of("reserve", "restock", "pay", "ship", "bill")) {
       String policy = tool.equals("ship") ? "ask" : tool.equals("bill") ? "probe" : "idempotent";
       String definition =
@@ -133,7 +133,7 @@ class RestoredOrdersJourney {
         "/bill",
         request -> {
           shop.on(
-              "/bills/" + request.header("Idempotency-Key").orElseThrow(),
+              "/found/" + request.header("Idempotency-Key").orElseThrow(),
               _ -> Said.json(200, "{}"));
           return Said.json(200, "{}");
         });
