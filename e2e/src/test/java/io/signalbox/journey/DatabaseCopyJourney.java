@@ -300,8 +300,10 @@ class DatabaseCopyJourney {
   }
 
   private static void publish(Client client, String type) throws Exception {
-    String event = "{specversion: '1.0', id: '%s', source: 'https://example.com', type: %s}";
-    client.post("/v1/events", event.formatted(UUID.randomUUID(), type)).expect(202);
+    String event =
+        "{specversion: '1.0', id: '%s', source: 'https://example.com', type: %s}"
+            .formatted(UUID.randomUUID(), type);
+    client.post("/v1/events", event).expect(202);
   }
 
   private static void approve(Client client, String run) throws Exception {
