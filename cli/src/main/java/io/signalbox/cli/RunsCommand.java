@@ -30,6 +30,9 @@ final class RunsCommand extends PageCommand {
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
+    if (run.equals(Optional.of("unresolved"))) {
+      return showRunOrUnresolved(client);
+    }
     var ids = new ShortIdResolver(client);
     if (run.isPresent() && !ids.isListVerb("/v1/runs/", run.get())) {
       JsonNode details = client.get(ids.runPath(run.get()));
@@ -51,6 +54,19 @@ final class RunsCommand extends PageCommand {
       }
     }
     return 0;
+  }
+
+  /** A single word is an ID, so this verb applies only if no run has its name. */
+  private int showRunOrUnresolved(GatewayClient client) throws CliException {
+    try {
+      JsonNode details = client.get("/v1/runs/unresolved");
+      return show(details, () -> print(details, out));
+    } catch (CliException e) {
+      if (e.status() != 404) {
+        throw e;
+      }
+      return UnresolvedCommand.list(client, this);
+    }
   }
 
   private void printTable(JsonNode runs) {

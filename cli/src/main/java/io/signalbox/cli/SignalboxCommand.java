@@ -200,14 +200,8 @@ final class SignalboxCommand {
       return noun;
     }
 
-    /**
-     * A single word is an ID even if a verb has that name, so {@code runs why} shows a run. The
-     * exception is the verb that takes no argument.
-     */
+    /** A single word is an ID even if a verb has that name: {@code runs why} shows a run. */
     private boolean showsOne(List<String> args) {
-      if (!args.isEmpty() && UnresolvedCommand.class.equals(verbs.get(args.getFirst()))) {
-        return false;
-      }
       var alone = new CommandLine(command).setExpandAtFiles(false);
       try {
         var parsed = alone.parseArgs(args.toArray(String[]::new));

@@ -13,13 +13,19 @@ final class UnresolvedCommand extends ServerCommand {
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
+    return list(client, this);
+  }
+
+  /** Prints the list with the output options of this command. */
+  static int list(GatewayClient client, ServerCommand command) throws CliException {
     List<JsonNode> calls = client.getAll(PATH);
-    if (isJsonOutput() || calls.isEmpty()) {
-      return printItems(calls, "No call waits to be resolved.");
+    if (command.isJsonOutput() || calls.isEmpty()) {
+      return command.printItems(calls, "No call waits to be resolved.");
     }
     for (JsonNode it : calls) {
-      out.printFields(it, "{idempotencyKey}  run {run}  {target} %s", it.path("arguments"));
-      out.println("  ", AnsiStyle.DIM.apply(it.path("reason").asText(it.path("code").asText())));
+      command.out.printFields(it, "{idempotencyKey}  run {run}  {target} %s", it.path("arguments"));
+      command.out.println(
+          "  ", AnsiStyle.DIM.apply(it.path("reason").asText(it.path("code").asText())));
     }
     return 0;
   }

@@ -71,8 +71,9 @@ record WorkflowCredentialScenarios(LiveGateway gateway) {
         {document: {dsl: 1.0.0, namespace: closed, name: lost, version: 1.0.0},
          do: [{a: {call: http, metadata: {signalbox: {onUnknownOutcome: ask}}, with: {method: post,
            endpoint: '%s/lost?api_key=hunter22', headers: {X-Api-Key: hunter55}, body: {password: hunter66}}}}]}
-        """;
-    admin().post("/v1/workflows", workflow.formatted(outside.url())).expect(201);
+        """
+            .formatted(outside.url());
+    admin().post("/v1/workflows", workflow).expect(201);
     admin().post("/v1/runs", "{id: lost, workflow: {namespace: closed, name: lost}}").expect(201);
     Eventually.get(
         "the call is listed",
