@@ -82,6 +82,7 @@ class RestoredOrdersJourney {
         String key = client.waiting("settled", "outcome").findValue("idempotencyKey").asText();
         assertThat(keys(shop, "/ship")).contains(key);
         assertThat(cli.run("runs", "why", "settled").text()).contains("restored", key);
+        assertThat(cli.run("runs", "settled").text()).contains("idempotency key " + key);
         Eventually.get(
             "the listed write", () -> cli.run("runs", "unresolved").text(), it -> it.contains(key));
         Path file = data.resolve("outcomes.txt");
@@ -96,7 +97,9 @@ class RestoredOrdersJourney {
         client.waiting("open", "outcome");
         client.waiting("cancelled", "outcome");
 
-        cli.run("resources", "delete", "freeze", "database-copy").expect(0);
+        // A resumed copy lists no freeze, so an old procedure cannot send its writes by mistake.
+        cli.run("resources", "delete", "freeze", "database-copy").expect(1);
+        client.send("DELETE", "/v1/freezes/database-copy", "").expect(204);
 
         client.completed("open");
         assertThat(cli.run("runs", "why", "cancelled").text()).contains("failed to skip it");
@@ -111,7 +114,7 @@ class RestoredOrdersJourney {
   }
 
   private void placeOrders(Client client, RecordingService shop) throws Exception {
-    String probe = ", probe: {url: '" + shop.url() + "/bills/{idempotencyKey}'}";
+    String probe = ", probe: {url: '" + shop.url() + "/found/{idempotencyKey}'}";
     for (String tool : List.of("reserve", "restock", "pay", "ship", "bill")) {
       String policy = tool.equals("ship") ? "ask" : tool.equals("bill") ? "probe" : "idempotent";
       String definition =
@@ -130,7 +133,7 @@ class RestoredOrdersJourney {
         "/bill",
         request -> {
           shop.on(
-              "/bills/" + request.header("Idempotency-Key").orElseThrow(),
+              "/found/" + request.header("Idempotency-Key").orElseThrow(),
               _ -> Said.json(200, "{}"));
           return Said.json(200, "{}");
         });
