@@ -92,7 +92,9 @@ final class ServerRetentionCommand extends ServerCommand {
                 DisplayFormat.count(effect.path("expiredRuns").asLong()),
                 DisplayFormat.count(effect.path("expiredCalls").asLong())));
     out.println(
-        "A run is deleted with its history and audit entries, in every tenant. Unfinished runs, usage totals and work under a legal hold stay.");
+        "This applies to every tenant, also if it has chosen a longer time for its model calls.");
+    out.println(
+        "A run is deleted with its history and audit entries. Unfinished runs, usage totals and work under a legal hold stay.");
   }
 
   private void printTimes(JsonNode retention, String verb) {

@@ -110,7 +110,16 @@ class EmbeddedBackupJourney {
         Eventually.get(
             "the held payment", () -> client.run("invoice").toString(), it -> it.contains("copy"));
         assertThat(client.get("/v1/audit/verify").json().path("valid").asBoolean()).isTrue();
+
+        shell(0, "./signalbox server resume --yes --data restored");
+        assertThat(describeCopy(client)).isEmpty();
+        shell(0, "./signalbox server backup backup --force --data restored");
       }
+      assertThat(describeCopy("restored")).as("a resumed copy after a restart").isEmpty();
+      shell(0, "./signalbox server restore backup --data moved --keys keys");
+      assertThat(describeCopy("moved"))
+          .as("a resumed copy's backup")
+          .contains("restored from a backup");
       assertThat(bank.received("/pay")).hasSize(1);
     }
   }

@@ -119,7 +119,7 @@ public final class BackupCommand {
     if (!settings.database().url().isBlank()) {
       throw new BackupRefusedException(
           Reason.EXTERNAL_DATABASE,
-          "This command serves only the embedded database. Back up an external one with pg_dump, and restore it with pg_restore (docs/operations/backup.md).");
+          "This command serves only the embedded database. Back up an external one with pg_dump, and restore it with pg_restore (docs/operations/postgresql.md).");
     }
     Path data = absolute(settings.data().toString());
     if (arguments.isRestore()) {

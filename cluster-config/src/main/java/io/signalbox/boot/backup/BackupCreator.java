@@ -50,7 +50,7 @@ record BackupCreator(Path data, Config config, BackupProgress progress) {
     if (!EmbeddedPostgres.exists(data)) {
       throw new BackupRefusedException(
           Reason.NO_DATABASE,
-          "The folder %s has no database. Name the server's folder with --data. Back up an external database with pg_dump (docs/operations/backup.md)."
+          "The folder %s has no database. Name the server's folder with --data. Back up an external database with pg_dump (docs/operations/postgresql.md)."
               .formatted(data));
     }
     requireFree(file, mayReplace);

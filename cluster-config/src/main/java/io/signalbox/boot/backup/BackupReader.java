@@ -44,7 +44,7 @@ record BackupReader(Path file) {
       } catch (IOException | IllegalArgumentException e) {
         throw new BackupRefusedException(
             Reason.NOT_A_BACKUP,
-            "%s was not made by `signalbox server backup`, or its beginning is damaged. Unpack an archive of the data folder with tar instead (docs/operations/backup.md)."
+            "%s was not made by `signalbox server backup`, or its beginning is damaged. Unpack an archive of the data folder with tar instead (docs/reference/copies.md)."
                 .formatted(file));
       }
     }

@@ -54,12 +54,15 @@ public final class NodeRegistry implements AutoCloseable {
       order by n.id
       """;
   // The founding evicts the members by which a copy is recognized, so it also marks the copy.
+  // A restore has marked it already, with a clearer reason, if no other node has written since.
   private static final String FOUND =
       """
       with founding as materialized (select found_cluster(?) as is_founder),
       marked as (
         insert into database_copy (reason)
         select reason from founding, cast(? as text) reason where is_founder and reason <> ''
+          and not exists (select from database_copy where resumed_at is null
+            and found_at > all (select seen_at from cluster_node where incarnation <> ?))
         on conflict do nothing)
       select from founding where is_founder
       """;
@@ -201,14 +204,14 @@ public final class NodeRegistry implements AutoCloseable {
 
   /** Returns whether this node has become the founder, which needs no member to be connected. */
   synchronized boolean found() throws SQLException {
-    return Sql.exists(connect(), FOUND, incarnation, "");
+    return Sql.exists(connect(), FOUND, incarnation, "", incarnation);
   }
 
   /** Founds the cluster like {@link #found}, and marks the database if it is a copy. */
   synchronized boolean foundAndMarkCopy() throws SQLException {
     var members = CopyDetector.read(connect(), incarnation, this::isOfOwnSecret);
     String reason = copies.flatMap(it -> it.findReason(members)).orElse("");
-    return Sql.exists(connect(), FOUND, incarnation, reason);
+    return Sql.exists(connect(), FOUND, incarnation, reason, incarnation);
   }
 
   /** Makes this node record its database's address. It must precede the first heartbeat. */

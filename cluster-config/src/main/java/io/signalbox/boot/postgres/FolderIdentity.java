@@ -9,6 +9,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,8 @@ public final class FolderIdentity {
       "Its data folder was copied or unpacked from an archive after a gateway last used it.";
   private static final String LAST_MEMBER =
       "select seen_at, database_address from cluster_node where admitted order by seen_at desc limit 1";
+
+  private static final Duration WRITING_TIME = Duration.ofSeconds(2);
 
   private final Path cluster;
   private final PostgresAccount account;
@@ -47,11 +50,20 @@ public final class FolderIdentity {
           times.lastModifiedTime().toString());
     }
 
-    /** Some file systems number their inodes anew at each mount, so the birth comes first. */
-    boolean isOfSameFile(Stamp other) {
-      return born.isEmpty() || other.born.isEmpty()
-          ? inode.equals(other.inode) && modified.equals(other.modified)
-          : born.equals(other.born);
+    /**
+     * Some file systems number their inodes anew at each mount, so the birth comes first. Without
+     * it, a file with another inode is still the same if its status has not changed since it was
+     * written.
+     *
+     * @param changed when this file's status last changed, which is never before it was copied
+     */
+    boolean isOfSameFile(Stamp stored, Instant changed) {
+      if (!born.isEmpty() && !stored.born.isEmpty()) {
+        return born.equals(stored.born);
+      }
+      return modified.equals(stored.modified)
+          && (inode.equals(stored.inode)
+              || changed.isBefore(Instant.parse(modified).plus(WRITING_TIME)));
     }
   }
 
@@ -101,14 +113,16 @@ public final class FolderIdentity {
       String[] words = Files.readString(marker).split(" ", -1);
       // The first node may replace the marker while another one reads it.
       if (actual.equals(Stamp.of(marker))) {
-        return words.length == 3 && actual.isOfSameFile(new Stamp(words[0], words[1], words[2]));
+        return words.length == 3
+            && actual.isOfSameFile(new Stamp(words[0], words[1], words[2]), readChanged(marker));
       }
     }
   }
 
   /**
    * Earlier releases wrote no marker. Their folder is a copy if its files are younger than its last
-   * heartbeat. Without times of birth, the inode that release 0.7 has recorded decides.
+   * heartbeat. Without times of birth, its inode must also differ from the one that release 0.7 has
+   * recorded.
    */
   private boolean isCopyWithoutMarker(Connection connection, Path data)
       throws IOException, SQLException {
@@ -127,6 +141,11 @@ public final class FolderIdentity {
     }
     String address = last.get().address();
     return address.contains(" (inode ")
-        && !address.endsWith(" (inode " + Stamp.of(data).inode() + ")");
+        && !address.endsWith(" (inode " + Stamp.of(data).inode() + ")")
+        && readChanged(cluster.resolve("PG_VERSION")).isAfter(last.get().seenAt());
+  }
+
+  private static Instant readChanged(Path file) throws IOException {
+    return ((FileTime) Files.getAttribute(file, "unix:ctime")).toInstant();
   }
 }

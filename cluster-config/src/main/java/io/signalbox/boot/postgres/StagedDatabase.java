@@ -101,7 +101,8 @@ public final class StagedDatabase implements AutoCloseable {
     String statements =
         """
         alter role %s password '%s'
-        insert into database_copy (reason) values ('%s') on conflict do nothing
+        insert into database_copy (reason) values ('%s') \
+        on conflict (singleton) do update set reason = excluded.reason, found_at = now()
         """
             .formatted(EmbeddedPostgres.USER, escape(layout.password()), escape(reason));
     layout

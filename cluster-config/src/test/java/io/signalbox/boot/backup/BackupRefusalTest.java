@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.cluster.FormatLevel;
+import io.signalbox.protocol.support.platform.BuildInfo;
 import io.signalbox.runtime.encryption.MasterKeyCheck;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A restore names the cause of its refusal, and has not even created the data folder by then. */
 class BackupRefusalTest {
   private static final BackupProgress SILENT = new BackupProgress(_ -> {});
-  private static final BackupManifest PLAIN = manifest("0.7.0", FormatLevel.NEWEST);
+  private static final BackupManifest PLAIN = manifest(BuildInfo.VERSION, FormatLevel.NEWEST);
 
   @TempDir private Path home;
 
@@ -86,7 +87,7 @@ class BackupRefusalTest {
   void aNewerReleasesBackupIsRefused() throws IOException {
     write(manifest("99.0.0", FormatLevel.NEWEST), "database/x");
     assertThat(restore()).isEqualTo("newer_release");
-    write(manifest("0.7.0", FormatLevel.NEWEST + 1), "database/x");
+    write(manifest(BuildInfo.VERSION, FormatLevel.NEWEST + 1), "database/x");
     assertThat(restore()).isEqualTo("newer_release");
   }
 
@@ -95,7 +96,7 @@ class BackupRefusalTest {
     Path keys = Files.createDirectory(home.resolve("keys"));
     Path key = Files.write(keys.resolve("content.key"), List.of("1".repeat(64), "2".repeat(64)));
     String[] ids = MasterKeyCheck.readIds(key).toArray(String[]::new);
-    write(manifest("0.7.0", FormatLevel.NEWEST, ids), "database/../x");
+    write(manifest(BuildInfo.VERSION, FormatLevel.NEWEST, ids), "database/../x");
     assertThat(restore()).isEqualTo("key_missing");
     assertThat(restore("--keys", keys.toString())).as("the next check").isEqualTo("damaged");
     Files.write(key, List.of("1".repeat(64)));

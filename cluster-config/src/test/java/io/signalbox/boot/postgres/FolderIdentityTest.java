@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,12 +49,17 @@ class FolderIdentityTest {
 
   @Test
   void theInodeCountsOnlyWithoutATimeOfBirth() {
-    Stamp stored = new Stamp("noon", "7", "later");
-    assertThat(new Stamp("noon", "8", "touched").isOfSameFile(stored)).isTrue();
-    assertThat(new Stamp("night", "7", "later").isOfSameFile(stored)).isFalse();
-    assertThat(new Stamp("", "7", "later").isOfSameFile(stored)).isTrue();
-    assertThat(new Stamp("", "8", "later").isOfSameFile(stored)).isFalse();
-    assertThat(new Stamp("", "7", "rounded").isOfSameFile(stored)).isFalse();
+    Instant written = Instant.parse("2027-01-06T12:00:00.123456Z");
+    Instant later = written.plusSeconds(10);
+    String time = written.toString();
+    String rounded = "2027-01-06T12:00:00Z";
+    Stamp stored = new Stamp("noon", "7", time);
+    assertThat(new Stamp("noon", "8", rounded).isOfSameFile(stored, later)).isTrue();
+    assertThat(new Stamp("night", "7", time).isOfSameFile(stored, written)).isFalse();
+    assertThat(new Stamp("", "7", time).isOfSameFile(stored, later)).as("a new owner").isTrue();
+    assertThat(new Stamp("", "8", time).isOfSameFile(stored, written)).as("a new mount").isTrue();
+    assertThat(new Stamp("", "8", time).isOfSameFile(stored, later)).as("a copy").isFalse();
+    assertThat(new Stamp("", "7", rounded).isOfSameFile(stored, written)).isFalse();
   }
 
   private FolderIdentity create() throws IOException {

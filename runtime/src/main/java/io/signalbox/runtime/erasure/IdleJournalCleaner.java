@@ -11,6 +11,7 @@ import io.signalbox.runtime.storage.Sql;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,11 +53,13 @@ public record IdleJournalCleaner(Database database, JournalRemover journals) {
       order by id limit ?
       """;
 
-  public void deleteSessions(Duration keep) {
+  /** Deletes sessions for as long as {@code isCurrent} confirms the retention time. */
+  public void deleteSessions(Duration keep, BooleanSupplier isCurrent) {
     Requester requester = new Requester(ACTOR, "idle sessions are kept for " + keep);
     forEachIdle(
         SESSIONS,
         keep,
+        isCurrent,
         id -> {
           SessionId session = SessionId.parse(id);
           JournalMetadata.SessionUse use = journals.use(session);
@@ -66,11 +69,13 @@ public record IdleJournalCleaner(Database database, JournalRemover journals) {
         });
   }
 
-  public void deleteConversations(Duration keep) {
+  /** Deletes conversations for as long as {@code isCurrent} confirms the retention time. */
+  public void deleteConversations(Duration keep, BooleanSupplier isCurrent) {
     Requester requester = new Requester(ACTOR, "idle conversations are kept for " + keep);
     forEachIdle(
         CONVERSATIONS,
         keep,
+        isCurrent,
         id -> {
           String[] parts = id.split("\\|", 3);
           var conversation = new ConversationId(new RunId(parts[0], parts[1]), parts[2]);
@@ -97,11 +102,15 @@ public record IdleJournalCleaner(Database database, JournalRemover journals) {
                 Sql.column(use.runs(), RunId::id)));
   }
 
-  private void forEachIdle(String query, Duration keep, Consumer<String> delete) {
+  private void forEachIdle(
+      String query, Duration keep, BooleanSupplier isCurrent, Consumer<String> delete) {
     for (List<String> page = page(query, keep, "");
         !page.isEmpty();
         page = page(query, keep, page.getLast())) {
       for (String id : page) {
+        if (!isCurrent.getAsBoolean()) {
+          return;
+        }
         try {
           delete.accept(id);
         } catch (RefusalException e) {

@@ -125,8 +125,11 @@ public final class RetentionService {
     expire(
         interval,
         () -> {
-          findEffective().idleSessions().ifPresent(idle::deleteSessions);
-          findEffective().idleConversations().ifPresent(idle::deleteConversations);
+          RetentionSettings times = findEffective();
+          times.idleSessions().ifPresent(it -> idle.deleteSessions(it, () -> isCurrent(times)));
+          times
+              .idleConversations()
+              .ifPresent(it -> idle.deleteConversations(it, () -> isCurrent(times)));
           return interval;
         });
     if (settings.actionIdentities().isPresent()) {
@@ -198,6 +201,11 @@ public final class RetentionService {
     return database.callOrRefuse(this::findEffective);
   }
 
+  /** A round stops when the time changes, so that an operator can withdraw a mistaken one. */
+  private boolean isCurrent(RetentionSettings times) {
+    return findEffective().equals(times);
+  }
+
   private RetentionSettings findEffective(Connection connection) throws SQLException {
     return PostgresGatewayRetention.findEffective(connection, settings);
   }
@@ -249,9 +257,13 @@ public final class RetentionService {
    * method blocks.
    */
   private boolean deleteExpiredRuns() {
+    RetentionSettings times = findEffective();
     List<ExpiredRunFinder.ExpiredRun> runs =
-        database.callOrRefuse(it -> ExpiredRunFinder.find(it, findEffective(it)));
+        database.callOrRefuse(it -> ExpiredRunFinder.find(it, times));
     for (List<ExpiredRunFinder.ExpiredRun> group : Lists.partition(runs, MAX_DELETIONS_IN_FLIGHT)) {
+      if (!isCurrent(times)) {
+        return false;
+      }
       List<CompletionStage<Boolean>> replies = group.stream().map(this::delete).toList();
       replies.forEach(Blocking::await);
     }
