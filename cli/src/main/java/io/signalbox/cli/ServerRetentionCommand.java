@@ -85,6 +85,9 @@ final class ServerRetentionCommand extends ServerCommand {
 
   private void printEffect(JsonNode effect) {
     printTimes(effect.path("retention"), "will be");
+    if (effect.at("/retention/chosen").asText().equals("forever")) {
+      return;
+    }
     out.println(
         "Already past their time: %s%s run(s) and %s model call(s)."
             .formatted(
