@@ -27,7 +27,7 @@ class DatabaseGrowthJourney {
       new LiveGateway(
               LiveGateway.masterKey()
                   + MODEL.settings()
-                  + "\nsignalbox.runtime.retention {check-every = 1 s, large-database = 40 MB}")
+                  + "\nsignalbox.runtime.retention {check-every = 1 s, large-database = 40 MB, keep.faulted = 365 d}")
           .on(LiveNodes.Layout.TWO);
 
   private final Client admin = GATEWAY.client();
@@ -81,7 +81,9 @@ class DatabaseGrowthJourney {
     assertThat(cli.run((Object[]) command.split(" ", -1)).expect(0))
         .contains("Completed runs and model calls will be kept for 90 days.");
     assertThat(findState()).isEmpty();
-    assertThat(admin.get(DATABASE).json().at("/retention/keep/faulted").asText()).isEqualTo("P90D");
+    JsonNode times = admin.get(DATABASE).json().at("/retention/keep");
+    assertThat(times.path("cancelled").asText()).isEqualTo("P90D");
+    assertThat(times.path("faulted").asText()).as("a time of the settings").isEqualTo("P365D");
     Eventually.get(
         "the audit entry",
         () -> admin.get("/v1/audit?action=retention").json().toString(),
@@ -124,6 +126,50 @@ class DatabaseGrowthJourney {
     } finally {
       cli.run("server", "retention", "forever").expect(0);
     }
+  }
+
+  @Test
+  void aLongerTimeStopsTheRoundThatIsUnderWay() throws Exception {
+    admin.put("/v1/agents/brief", "{model: scripted/x, script: [{reply: hello}]}").expect(201);
+    // The settings keep a faulted run, so only the time for idle sessions concerns its session.
+    admin.deploy(
+        "talks",
+        """
+        do:
+          - ask: {call: agent, with: {agent: brief, message: hi, session: shared}}
+          - fail: {raise: {error: {type: 'https://example.com/failed', status: 400}}}
+        """);
+    admin.ended(admin.start("talks", "id: talks"));
+    String session = "/v1/agents/brief/sessions/shared";
+    try (Connection connection = JournalChainReader.open(GATEWAY.database())) {
+      String idle = "select from session_view where last_at < now() - interval '2 s'";
+      Eventually.get("an idle session", () -> Sql.exists(connection, idle), it -> it);
+      Sql.execute(connection, "begin; lock table session_view");
+      admin.post(RETENTION, "keep: PT1S").expect(200);
+      awaitSearchForSessions(connection);
+      admin.post(RETENTION, "keep: P1D").expect(200);
+      Sql.execute(connection, "commit; begin; lock table session_view");
+      awaitSearchForSessions(connection);
+      Sql.execute(connection, "commit");
+      admin.get(session).expect(200);
+
+      admin.post(RETENTION, "keep: PT1S").expect(200);
+      Eventually.get("the session expires", () -> admin.get(session).status(), it -> it == 404);
+    } finally {
+      admin.post(RETENTION, "keep: forever").expect(200);
+    }
+  }
+
+  private static void awaitSearchForSessions(Connection connection) throws Exception {
+    String waiting =
+        "select from pg_stat_activity where wait_event_type = 'Lock' and query like '%halted_session h%) idle%'";
+    Eventually.get(
+        "a round of the cleanup",
+        () -> {
+          Sql.execute(connection, "select pg_stat_clear_snapshot()");
+          return Sql.exists(connection, waiting);
+        },
+        it -> it);
   }
 
   private Optional<JsonNode> findState() throws Exception {
