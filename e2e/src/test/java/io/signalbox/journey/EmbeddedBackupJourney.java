@@ -107,12 +107,13 @@ class EmbeddedBackupJourney {
         }
         client.get("/v1/runs/late").problem(404);
         approve(client);
-        Eventually.get(
-            "the held payment", () -> client.run("invoice").toString(), it -> it.contains("copy"));
         assertThat(client.get("/v1/audit/verify").json().path("valid").asBoolean()).isTrue();
 
         shell(0, "./signalbox server resume --yes --data restored");
-        assertThat(describeCopy(client)).isEmpty();
+        Eventually.get(
+            "the payment's unknown outcome",
+            () -> client.get("/v1/unknown-outcomes").json().toString(),
+            it -> it.contains("invoice"));
         shell(0, "./signalbox server backup backup --force --data restored");
       }
       assertThat(describeCopy("restored")).as("a resumed copy after a restart").isEmpty();
@@ -187,7 +188,9 @@ class EmbeddedBackupJourney {
   }
 
   private static void approve(Client client) throws Exception {
-    String decisions = "/v1/approvals/" + client.approvalOf("invoice") + "/decisions";
+    // The run of a frozen copy names the freeze as what it waits for.
+    JsonNode approvals = client.get("/v1/approvals?run=invoice").expect(200).json();
+    String decisions = "/v1/approvals/" + approvals.at("/items/0/id").asText() + "/decisions";
     client.post(decisions, "{decision: approve}").expect(200);
   }
 
