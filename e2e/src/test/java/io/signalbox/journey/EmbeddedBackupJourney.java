@@ -109,7 +109,7 @@ class EmbeddedBackupJourney {
         approve(client);
         assertThat(client.get("/v1/audit/verify").json().path("valid").asBoolean()).isTrue();
 
-        shell(0, "./signalbox server resume --yes --data restored");
+        CliSession.of(client, home.resolve("restored")).run("server", "resume", "--yes").expect(0);
         Eventually.get(
             "the payment's unknown outcome",
             () -> client.get("/v1/unknown-outcomes").json().toString(),
