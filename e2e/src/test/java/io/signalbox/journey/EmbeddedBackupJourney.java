@@ -107,10 +107,20 @@ class EmbeddedBackupJourney {
         }
         client.get("/v1/runs/late").problem(404);
         approve(client);
-        Eventually.get(
-            "the held payment", () -> client.run("invoice").toString(), it -> it.contains("copy"));
         assertThat(client.get("/v1/audit/verify").json().path("valid").asBoolean()).isTrue();
+
+        CliSession.of(client, home.resolve("restored")).run("server", "resume", "--yes").expect(0);
+        Eventually.get(
+            "the payment's unknown outcome",
+            () -> client.get("/v1/unknown-outcomes").json().toString(),
+            it -> it.contains("invoice"));
+        shell(0, "./signalbox server backup backup --force --data restored");
       }
+      assertThat(describeCopy("restored")).as("a resumed copy after a restart").isEmpty();
+      shell(0, "./signalbox server restore backup --data moved --keys keys");
+      assertThat(describeCopy("moved"))
+          .as("a resumed copy's backup")
+          .contains("restored from a backup");
       assertThat(bank.received("/pay")).hasSize(1);
     }
   }
@@ -178,7 +188,9 @@ class EmbeddedBackupJourney {
   }
 
   private static void approve(Client client) throws Exception {
-    String decisions = "/v1/approvals/" + client.approvalOf("invoice") + "/decisions";
+    // The run of a frozen copy names the freeze as what it waits for.
+    JsonNode approvals = client.get("/v1/approvals?run=invoice").expect(200).json();
+    String decisions = "/v1/approvals/" + approvals.at("/items/0/id").asText() + "/decisions";
     client.post(decisions, "{decision: approve}").expect(200);
   }
 
