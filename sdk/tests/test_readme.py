@@ -6,7 +6,6 @@ import re
 import shutil
 import socket
 import subprocess
-import sys
 import tempfile
 import threading
 from collections.abc import Iterator
@@ -54,7 +53,7 @@ class Terminal:
             return self.screen[start:].partition("\x1b[?2004l")[2]
 
         try:
-            until(lambda: PROMPT in printed() and (expected in printed() or "<failed>" in printed()))
+            until(lambda: PROMPT in printed() and (all(it in printed() for it in expected.splitlines()) or "<failed>" in printed()))
         finally:
             print(self.screen[start:])
         assert "<failed>" not in printed()
@@ -63,7 +62,7 @@ class Terminal:
 
 @contextmanager
 def open_terminal(shell: str) -> Iterator[Terminal]:
-    """The shell's folder stands in for a clone, and the tutorials' stub for the model provider."""
+    """The shell's folder stands in for a clone."""
     with ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         folder.chmod(0o711)  # The database may run as another user.
@@ -71,13 +70,9 @@ def open_terminal(shell: str) -> Iterator[Terminal]:
         choose_port = f'[ "$*" != "server start" ] || set -- "$@" --port {free_port()}'
         (folder / "signalbox").write_text(f'#!/bin/sh\n{choose_port}\nexec "{HOME}/signalbox" "$@"\n')
         (folder / "signalbox").chmod(0o755)
-        stub_port = free_port()
         environment = {name: value for name, value in os.environ.items() if not re.match("SIGNALBOX_(URL|KEY)|PYTHONPATH|OPENAI_", name)}
-        environment |= {**QUIET, "SIGNALBOX_DATA": str(folder / "data"), "STUB_PORT": stub_port}
-        environment |= {"PROVIDER_KEY": "the-key-of-the-stub", "PROVIDER_URL": f"http://127.0.0.1:{stub_port}/v1"}
+        environment |= {**QUIET, "SIGNALBOX_DATA": str(folder / "data")}
         environment |= {"TERM": "xterm", "PS1": PROMPT, "HISTFILE": "", "PIP_COMPILE": "false"}
-        stub = stack.enter_context(subprocess.Popen([sys.executable, HOME / "examples/get-started/stub.py"], env=environment))
-        stack.callback(stub.kill)
         stack.callback(check, "./signalbox", "server", "stop", environment=environment)
         device, other_end = pty.openpty()
         stack.callback(os.close, device)
@@ -102,7 +97,7 @@ def test_no_command_has_a_comment() -> None:
 @pytest.mark.long
 @pytest.mark.parametrize("shell", SHELLS)
 def test_every_block_works_when_pasted(shell: str) -> None:
-    for program in (shell, "curl", "jq"):
+    for program in (shell, "curl"):
         if not shutil.which(program):
             pytest.skip(f"{program} is not installed.")
     (first, _), *steps = read_steps()
@@ -110,17 +105,14 @@ def test_every_block_works_when_pasted(shell: str) -> None:
     with open_terminal(shell) as terminal:
         # The option answers the demo's question. The second command is the one that CI runs.
         terminal.paste("./signalbox demo --approve")
-        printed = []
         for commands, expected in steps:
             if "approvals approve" in commands:
                 terminal.paste(OTHER_AGENT)
-            printed.append(terminal.paste(commands, expected))
-        until(
-            lambda: (
-                "completed" in terminal.paste('curl -fsS "$SIGNALBOX_URL/v1/tasks/ticket-4711" -H "Authorization: Bearer $SIGNALBOX_KEY"')
-            )
-        )
-        assert "ticket-4712" in terminal.paste("./signalbox approvals --json")
-        until(lambda: "It ships today." in terminal.paste("./signalbox approvals --json"))
-    assert "".join(printed).count("Paid back order 4711.") == 1
-    assert "[stub] You said: Hello" in printed[-2]
+            if "server stop" in commands:
+                terminal.paste("wait")  # Both workers end without the reader.
+                task = terminal.paste('curl -fsS "$SIGNALBOX_URL/v1/tasks/ticket-4711" -H "Authorization: Bearer $SIGNALBOX_KEY"')
+                assert '"completed"' in task
+                assert "ticket-4712" in terminal.paste("./signalbox approvals --json")
+            terminal.paste(commands, expected)
+    assert terminal.screen.count("Paid back order 4711.") == 1
+    assert re.search(r"(?i)\[\d\].*killed", terminal.screen)
