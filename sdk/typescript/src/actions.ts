@@ -68,7 +68,7 @@ export const outsideAction = <T>(work: () => T): T => running.run(undefined, wor
 /** Returns the key of the running action. It is the same for every attempt of a call, so pass it to the service that you call. */
 export function idempotencyKey(): string {
   const key = running.getStore()?.key
-  if (key === undefined) throw new Error('idempotencyKey() works only inside an action.')
+  if (key === undefined) throw new Error('idempotencyKey() works only inside a protected function.')
   return key
 }
 
@@ -91,13 +91,13 @@ export function action<Input extends object, Rest extends unknown[], Output>(
     const signal = rest.map((it) => (it as { abortSignal?: unknown } | undefined)?.abortSignal).find((it) => it instanceof AbortSignal)
     signal?.throwIfAborted()
     await job.declare()
-    if (typeof input !== 'object' || input === null || Array.isArray(input)) throw new TypeError(`The first argument of the action ${name} must be an object.`)
+    if (typeof input !== 'object' || input === null || Array.isArray(input)) throw new TypeError(`The first argument of the protected function ${name} must be an object.`)
     if (!show && rest.some((it, index) => index + 1 < run.length && ['string', 'number', 'bigint', 'boolean'].includes(typeof it))) {
-      throw new TypeError(`Only the first argument of the action ${name} is recorded and approved. Move the other values into it, or set show.`)
+      throw new TypeError(`Only the first argument of the protected function ${name} is recorded and approved. Move the other values into it, or set show.`)
     }
     const shown = JSON.parse(stringify(show?.(input, ...rest) ?? {})) as object
     const hidden = Object.keys(shown).find((it) => Object.hasOwn(input, it))
-    if (hidden) throw new TypeError(`The read-only argument ${hidden} of the action ${name} would hide one of its own.`)
+    if (hidden) throw new TypeError(`The read-only argument ${hidden} of the protected function ${name} would hide one of its own.`)
     const description = {
       ...others,
       leaseSeconds,
@@ -126,10 +126,10 @@ export function action<Input extends object, Rest extends unknown[], Output>(
       try {
         const result = await running.run({ key, calls: 0 }, () => run(Object.fromEntries(entries) as Input, ...rest))
         hasReturned = true
-        return { lease, result: toJson(result, `The result of the action ${name}`) }
+        return { lease, result: toJson(result, `The result of the protected function ${name}`) }
       } catch (error) {
         if (!hasReturned && cleanFailures.some((it) => error instanceof it)) return { lease, error: error instanceof Error ? error.message : String(error) }
-        console.warn(`The outcome of the action ${name} in the run ${job.run} is unknown.`, error)
+        console.warn(`The outcome of the protected function ${name} in the run ${job.run} is unknown.`, error)
         return { lease, unknown: String(error) }
       }
     }

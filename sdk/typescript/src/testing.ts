@@ -138,7 +138,7 @@ class OfflineGateway {
   }
 
   async #decide(call: Call): Promise<Decision> {
-    if (!this.options.decide) throw new Error(`The action ${call.name} needs an approval. Pass the option \`decide\` to offline().`)
+    if (!this.options.decide) throw new Error(`The protected function ${call.name} needs an approval. Pass the option \`decide\` to offline().`)
     const decision = await this.options.decide(call)
     if (decision === 'approve' || decision === 'reject' || decision?.arguments) return decision
     throw new TypeError(`The callback \`decide\` returned ${JSON.stringify(decision)} for ${call.name}. Return 'approve', 'reject' or { arguments }.`)

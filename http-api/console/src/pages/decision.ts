@@ -111,7 +111,7 @@ export const holdingRules = ({ tool, details }: Approval): string[] =>
 export function explainNoEdits(approval: Approval): string | undefined {
   if (approval.editable?.length !== 0 || approval.local || requestDetails(approval).fixedArguments) return undefined
   return holdingRules(approval).includes('call-approvers')
-    ? 'The arguments cannot be edited. The author of the workflow or action can list editable arguments in its approval.'
+    ? 'The arguments cannot be edited. The author of the workflow or protected function can list editable arguments in its approval.'
     : 'The arguments cannot be edited, because a team’s policy asks and the team does not own the tool. To allow edits, an administrator moves the rule to a company policy. To get other values now, reject the call and name them in your reason.'
 }
 

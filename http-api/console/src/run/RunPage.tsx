@@ -131,7 +131,7 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
       <Suspense>{spoken}{isJob && modelCalls}</Suspense>
       {isJob && !replay && run.labels.job && (
         <div className={css.command}>
-          <p><b>Test a changed agent against this job.</b> No gateway tool or action is executed, but the agent’s other tools are.</p>
+          <p><b>Test a changed agent against this job.</b> No gateway tool or protected function is executed, but the agent’s other tools are.</p>
           <CommandLine words={['signalbox', 'suites', 'replay', run.labels.job, '--', 'YOUR_COMMAND']} />
         </div>
       )}

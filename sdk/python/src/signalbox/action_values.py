@@ -89,7 +89,7 @@ class FunctionTypes:
             if not _is_context(hint):
                 remedy = f'The parameter "{name}" cannot be recorded as JSON. Add omit=["{name}"] to the decorator.'
                 self.parameters[name] = _codec(tuple[hint, ...] if parameter.kind is parameter.VAR_POSITIONAL else hint, remedy)  # type: ignore[valid-type]
-        remedy = "The action's return type cannot be recorded as JSON. Return plain data, a dataclass or a Pydantic model."
+        remedy = "The function's return type cannot be recorded as JSON. Return plain data, a dataclass or a Pydantic model."
         self.result = _codec(_resolve(function, self.signature.return_annotation), remedy)
 
     def bind(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> "Arguments":

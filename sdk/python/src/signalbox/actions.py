@@ -195,7 +195,7 @@ class _Action:
                 return await self._call_in_job(args, kwargs)
         if opened is None:
             raise OutsideJob(
-                f"{self.name} is an action, so call it in a task or inside `with signalbox.job(NAME)`. "
+                f"{self.name} is a protected function, so call it in a task or inside `with signalbox.job(NAME)`. "
                 "Give a thread of your own `signalbox.bind(function)`, which takes the job along."
             )
         arguments = self.types.bind(args, kwargs)
@@ -358,7 +358,7 @@ class _Execution:
             kind = _FAILURES.get(failure["kind"], OutcomeUnknown)
             raise tool_error(kind, failure["message"], failure.get("detail", ""), failure.get("code")) from self.raised
         if "io.signalbox/result" not in meta:
-            raise SignalboxError(409, {"detail": f"The gateway did not treat {name} as an action. Upgrade every node of the gateway."})
+            raise SignalboxError(409, {"detail": f"The gateway did not treat {name} as a protected function. Upgrade all its nodes."})
         data = meta["io.signalbox/result"]
         if meta.get("io.signalbox/withheld"):
             raise tool_error(ResultUnavailable, f"{name} has taken effect, but a guardrail withheld its result.", str(data))

@@ -7081,7 +7081,7 @@ components:
       properties:
         onBehalfOf: {$ref: "#/components/schemas/EndUser"}
         task: {type: string, minLength: 1, maxLength: 8000, description: "The user's request. Taint tracking then trusts this text and nothing in the job's prompts. It cannot be changed later."}
-        actions: {type: array, maxItems: 200, items: {type: string}, description: "The functions that the caller executes as actions. Their calls are decided when they are requested, and not in a model's reply. Each opening replaces the list."}
+        actions: {type: array, maxItems: 200, items: {type: string}, description: "The protected functions that the caller executes. Their calls are decided when they are requested, and not in a model's reply. Each opening replaces the list."}
         replay:
           description: The work to replay. A string is the name of a job.
           oneOf:

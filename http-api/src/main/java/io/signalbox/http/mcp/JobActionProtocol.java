@@ -65,7 +65,7 @@ record JobActionProtocol(JobService jobs, ApiCall call) {
 
   private static void require(boolean condition, String need) {
     if (!condition) {
-      throw McpRequestException.invalid("An action needs " + need + ".");
+      throw McpRequestException.invalid("A protected function needs " + need + ".");
     }
   }
 

@@ -161,7 +161,7 @@ final class ActionInvocation {
       if (!hasReturned && options.cleanFailures.stream().anyMatch(it -> it.isInstance(e))) {
         outcome.put("error", e.getMessage() == null ? e.toString() : e.getMessage());
       } else {
-        LOG.log(Level.WARNING, "The outcome of the action " + idempotencyKey + " is unknown.", e);
+        LOG.log(Level.WARNING, "The outcome of the call " + idempotencyKey + " is unknown.", e);
         outcome.put("unknown", e.toString());
       }
     } finally {

@@ -276,7 +276,7 @@ public final class JobHandle {
     return this;
   }
 
-  /** Runs a function as an action with the default options. */
+  /** Runs a protected function with the default options. */
   public <A, R> R action(String name, A arguments, Class<R> type, ActionFunction<A, R> function) {
     return action(name, arguments, type, ActionOptions.DEFAULT, function);
   }
@@ -346,7 +346,8 @@ public final class JobHandle {
   public String idempotencyKey() {
     ActionInvocation call = ActionInvocation.RUNNING.get();
     if (call == null) {
-      throw new IllegalStateException("idempotencyKey() works only on the thread of an action.");
+      throw new IllegalStateException(
+          "idempotencyKey() works only on the thread of a protected function.");
     }
     return call.idempotencyKey();
   }

@@ -297,7 +297,9 @@ public class OfflineGateway {
       return callback.apply(call);
     }
     String message =
-        "The action " + call.action() + " needs an approval. Call decide(...) in the test.";
+        "The protected function "
+            + call.action()
+            + " needs an approval. Call decide(...) in the test.";
     synchronized (this) {
       undecided.add(message);
     }

@@ -58,7 +58,9 @@ record CallerActionHandler(
     } else if (tool.action().isEmpty()) {
       return Optional.of(
           new Refusal.Conflict(
-              "This job has requested " + tool.tool() + " as an action. Call it as one again."));
+              "This job has requested "
+                  + tool.tool()
+                  + " as a protected function. Call it as one again."));
     } else {
       gate.resend(
           execution,

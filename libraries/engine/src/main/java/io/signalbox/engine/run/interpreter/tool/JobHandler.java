@@ -93,7 +93,9 @@ public record JobHandler(
     JsonNode arguments = JobActions.withDeclaration(call.arguments(), storable(request));
     var again =
         OutgoingCall.again(
-            call.withArguments(arguments), "the agent has declared its actions", Optional.empty());
+            call.withArguments(arguments),
+            "the agent has declared its protected functions",
+            Optional.empty());
     gate.send(job, again.withLease(call.leaseUntil()));
     return answer(job, new JobAnswer(job.id(), false, Optional.empty()));
   }
