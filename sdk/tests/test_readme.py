@@ -14,7 +14,6 @@ from pathlib import Path
 
 import pytest
 from actions.harness import until
-from commands import check
 from packages import HOME, QUIET
 
 SHELLS = {"bash": ["bash", "--norc", "-i"], "zsh": ["zsh", "-f", "-i"]}
@@ -73,7 +72,8 @@ def open_terminal(shell: str) -> Iterator[Terminal]:
         environment = {name: value for name, value in os.environ.items() if not re.match("SIGNALBOX_(URL|KEY)|PYTHONPATH|OPENAI_", name)}
         environment |= {**QUIET, "SIGNALBOX_DATA": str(folder / "data")}
         environment |= {"TERM": "xterm", "PS1": PROMPT, "HISTFILE": "", "PIP_COMPILE": "false"}
-        stack.callback(check, "./signalbox", "server", "stop", environment=environment)
+        # The README's last command stops the server, unless an earlier one has failed.
+        stack.callback(subprocess.run, ["./signalbox", "server", "stop"], cwd=folder, env=environment, check=False)
         device, other_end = pty.openpty()
         stack.callback(os.close, device)
         command = ["setsid", "--ctty", *SHELLS[shell]]
