@@ -71,6 +71,7 @@ class ActionStoreTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty())),
         now);
     return true;

@@ -79,6 +79,13 @@ class RestoredOrdersJourney {
         cli.runAsProcess("server", "resume", "--yes").expect(0);
         client.completed("told");
         approve(client, "settled");
+        client.waiting("settled", "outcome");
+        assertThat(shop.received("/pay")).as("a probable key is not tried").hasSize(3);
+        cli.runAsProcess("server", "resume", "--yes", "--trust-keys").expect(0);
+        Eventually.get(
+            "the payment settles itself",
+            () -> client.get("/v1/runs/settled").json().path("waitingFor").toString(),
+            it -> it.contains("/ship"));
         String key = client.waiting("settled", "outcome").findValue("idempotencyKey").asText();
         assertThat(keys(shop, "/ship")).contains(key);
         assertThat(cli.run("runs", "why", "settled").text()).contains("restored", key);
@@ -93,6 +100,8 @@ class RestoredOrdersJourney {
         assertThat(cli.run(fromFile).expect(1)).contains("No such call waits");
         assertThat(shop.received("/pay")).as("one payment was sent again").hasSize(4);
         assertThat(payments).hasSize(3);
+        assertThat(client.get("/v1/runs/settled/history").json().findValuesAsText("idempotencyKey"))
+            .contains(keys(shop, "/pay").getLast());
         approve(client, "open");
         client.waiting("open", "outcome");
         client.waiting("cancelled", "outcome");

@@ -154,6 +154,7 @@ final class TestJournalWriter {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

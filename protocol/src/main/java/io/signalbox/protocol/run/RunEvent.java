@@ -527,6 +527,8 @@ public sealed interface RunEvent {
    * @param why the reason for sending the call again; absent for the first attempt
    * @param risk the tool's risk, for tool calls
    * @param cleared the approval that let the call pass the guardrails, if one was needed
+   * @param idempotencyKey the key that the service gets, if a restore has made it differ from
+   *     {@code key}. Journal format 13.
    */
   record CallDispatched(
       long id,
@@ -542,7 +544,8 @@ public sealed interface RunEvent {
       @ErasableContent.Elements Optional<String> why,
       Optional<ToolRisk> risk,
       Optional<String> cleared,
-      Optional<String> code)
+      Optional<String> code,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> idempotencyKey)
       implements RunEvent {
     /**
      * Returns whether nothing is sent, and the event records the attempt that the original of a

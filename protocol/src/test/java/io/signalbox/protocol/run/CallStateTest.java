@@ -28,6 +28,7 @@ class CallStateTest {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
           Optional.empty());
   private static final RunEvent LOST =
       new RunEvent.CallUnknown(2, "/t", "r-2", OnUnknownOutcome.IDEMPOTENT, "lost");

@@ -94,6 +94,7 @@ public final class LoggedCallHistory {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
     return new RunEventBatch(1, start.at(), "", events, RunStatus.RUNNING, Optional.empty());
   }

@@ -210,6 +210,7 @@ class ActionLedgerTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
 
     assertThat(hour.matches(held)).isTrue();

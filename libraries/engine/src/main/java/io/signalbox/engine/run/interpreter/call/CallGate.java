@@ -26,6 +26,7 @@ import io.signalbox.engine.run.state.CallEventApplier;
 import io.signalbox.engine.run.state.CallRecord;
 import io.signalbox.engine.run.state.JobActions;
 import io.signalbox.engine.run.state.PlanningCalls;
+import io.signalbox.engine.run.state.RestoreState;
 import io.signalbox.engine.run.state.TaskExecution;
 import io.signalbox.engine.run.state.TaskState;
 import io.signalbox.protocol.ErrorCode;
@@ -428,6 +429,8 @@ public record CallGate(
             past.map(Continuation::reason),
             call.tool().map(ToolDefinition::risk),
             call.cleared(),
-            past.flatMap(Continuation::code)));
+            past.flatMap(Continuation::code),
+            Optional.of(RestoreState.sentKey(context.state(), call.key()))
+                .filter(it -> !it.equals(call.key()))));
   }
 }
