@@ -20,6 +20,11 @@ public final class CallSideEffects {
             && IDEMPOTENT_METHODS.contains(WriteRule.method(call.target())));
   }
 
+  /** Returns whether the call starts a process whose task ends without its outcome. */
+  public static boolean isUnawaitedProcess(TaskState.Calling call) {
+    return call.kind() == CallKind.PROCESS && !call.arguments().path("await").asBoolean(true);
+  }
+
   /** Returns whether the call may change something, even if repeating it is harmless. */
   public static boolean writes(TaskState.Calling call) {
     return WriteRule.writes(call.kind(), call.target(), call.tool().map(ToolDefinition::risk));

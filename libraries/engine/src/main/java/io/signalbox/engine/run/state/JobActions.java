@@ -116,7 +116,7 @@ public final class JobActions {
                     Optional.of(
                         new ActionLease(
                             event.holder(),
-                            call.key(),
+                            RestoreState.sentKey(state, call.key()),
                             call.attempt(),
                             at,
                             seconds,

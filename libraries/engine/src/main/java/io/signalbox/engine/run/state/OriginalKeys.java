@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * @param run the run whose keys these are
  * @param shifts the numbers of added events, in ascending order
  * @param offsets the starts of the ranges of keys, in ascending order
- * @param unusedRange the start of the range for this restore, or 0 if keys stay in their range
+ * @param unusedRange the start of the range for this restore
  * @param certainBefore the first history number after the backup. The original may have had events
  *     that the copy cannot know, such as a repeated request, so later keys are only probable.
  * @param knownBefore the first history number at which the run may have left the original's course
@@ -70,7 +70,7 @@ public record OriginalKeys(
         event.run(),
         own.map(OriginalKeys::shifts).orElse(List.of()),
         own.map(OriginalKeys::offsets).orElse(List.of()),
-        isJob(state) ? 0 : event.foundAt().getEpochSecond() * RANGE,
+        event.foundAt().getEpochSecond() * RANGE,
         Math.min(state.nextSeq(), own.map(OriginalKeys::certainBefore).orElse(Long.MAX_VALUE)),
         Math.min(knownBefore, own.map(OriginalKeys::knownBefore).orElse(Long.MAX_VALUE)),
         Set.copyOf(event.branches()),
@@ -131,15 +131,15 @@ public record OriginalKeys(
   }
 
   /** Returns the keys after an event, which has led from one state to the other. */
-  OriginalKeys after(RunState before, RunEvent event, RunState after) {
+  OriginalKeys after(RunState before, RunEvent event, RunState after, boolean isReleased) {
     long seq = before.nextSeq();
-    long range = event instanceof RunEvent.RunReleased ? 0 : unusedRange;
+    long range = isReleased ? 0 : unusedRange;
     if (isAdded(before, event) && shifts.size() < MAX_SHIFTS && !isJob(before)) {
       List<Shift> next = new ArrayList<>(shifts);
       next.removeIf(it -> it.from() == seq); // No task has begun since the previous event.
       next.add(new Shift(seq + 1, at(shifts, seq) + 1));
       return new OriginalKeys(
-          run, next, offsetsAfter(event), range, certainBefore, knownBefore, branches, hasNewData);
+          run, next, offsets, unusedRange, certainBefore, knownBefore, branches, hasNewData);
     }
     boolean isKnown = !isAdded(before, event) && isPredictable(event, after);
     boolean moves = (!isKnown || knownBefore <= seq) && at(offsets, seq) != range;
@@ -149,27 +149,34 @@ public record OriginalKeys(
         moves
             ? Stream.concat(offsets.stream(), Stream.of(new Shift(seq, range))).toList()
             : offsets,
-        range,
+        unusedRange,
         certainBefore,
         isKnown ? knownBefore : Math.min(knownBefore, seq),
         branches,
         hasNewData || bringsData(before, event));
   }
 
-  /** The probable key of a write that has not happened may be the original's for another one. */
-  private List<Shift> offsetsAfter(RunEvent event) {
-    if (event instanceof RunEvent.DoubtEnded it
-        && it.id() >= certainBefore
-        && it.id() < knownBefore
-        && at(offsets, it.id()) == 0) {
-      return Stream.concat(offsets.stream(), Stream.of(new Shift(it.id(), unusedRange)))
-          .sorted(Comparator.comparingLong(Shift::from))
-          .toList();
+  /**
+   * Returns the keys once a write is known not to have happened. The original has then taken
+   * another course, on which it may have used the write's probable key and the later ones.
+   *
+   * @param isUnsent whether the copy has not sent the write, so that its key can still change
+   */
+  OriginalKeys afterAbsence(long id, long seq, boolean isUnsent, boolean isReleased) {
+    List<Shift> next = new ArrayList<>(offsets);
+    if (isUnsent && id >= certainBefore && at(offsets, id) != unusedRange) {
+      next.add(new Shift(id, unusedRange));
+      next.add(new Shift(id + 1, at(offsets, id + 1)));
     }
-    return offsets;
+    if (!isReleased && at(offsets, seq) != unusedRange) {
+      next.add(new Shift(seq, unusedRange));
+    }
+    next.sort(Comparator.comparingLong(Shift::from));
+    return new OriginalKeys(
+        run, shifts, next, unusedRange, certainBefore, knownBefore, branches, hasNewData);
   }
 
-  /** A job hands its keys to the caller's functions, and the caller's requests decide them. */
+  /** The requests of a job's caller decide its keys, so those of the original are not known. */
   private static boolean isJob(RunState state) {
     return state.startInfo().isBuiltIn(JobRequest.JOB);
   }

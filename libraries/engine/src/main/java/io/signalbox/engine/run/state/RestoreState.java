@@ -187,8 +187,11 @@ public record RestoreState(
   }
 
   private RestoreState after(RunState before, RunEvent event, RunState after) {
-    OriginalKeys next = keys.after(before, event, after);
+    boolean isReleased = stage == Stage.RELEASED || event instanceof RunEvent.RunReleased;
+    OriginalKeys next = keys.after(before, event, after, isReleased);
     if (event instanceof RunEvent.DoubtEnded it) {
+      boolean isUnsent = doubted.getOrDefault(it.id(), true);
+      next = next.afterAbsence(it.id(), before.nextSeq(), isUnsent, isReleased);
       Map<Long, Long> more = new HashMap<>(cleared);
       more.keySet().removeIf(id -> !after.live().containsKey(id));
       Stream.concat(Stream.of(it.id()), it.within().stream())

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.engine.run.state.JobActions;
+import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.job.JobRequest;
@@ -95,6 +97,20 @@ class CallerActionHandlerTest {
     assertThat(job.sent()).hasSize(1);
     report("a", 1, PAID);
     assertThat(waits()).isEmpty();
+  }
+
+  @Test
+  void aRestoredJobHandsOutAKeyThatTheOriginalCannotHaveUsed() {
+    job.now = job.now.plusSeconds(1);
+    job.limits = new TenantLimits(List.of(), List.of(), Optional.of(job.now), false);
+    request("a");
+    assertThat(job.sent()).isEmpty();
+
+    job.give(new RunInput.Resolved("/do", Optional.empty(), "retry", Optional.empty(), "", "user:op"));
+    collect("a");
+
+    var leases = job.state.live().values().stream().flatMap(it -> JobActions.activeLease(it).stream());
+    assertThat(leases.toList().getFirst().key()).matches(".*-\\d{16}");
   }
 
   @Test

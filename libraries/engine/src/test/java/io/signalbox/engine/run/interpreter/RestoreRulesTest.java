@@ -332,6 +332,41 @@ class RestoreRulesTest {
   }
 
   @Test
+  void aWriteThatTheCopyHasSentKeepsItsKey() {
+    RunSimulator play = restored(calls("keyed"));
+    for (int i = 0; i < 20 && asked(play).isEmpty(); i++) {
+      play.crash().pass(Duration.ofMinutes(2));
+    }
+    int attempts = play.sent().size();
+
+    resolve(play, "retry");
+
+    assertThat(keys(play)).hasSize(attempts + 1).containsOnly(keys(play).getFirst());
+  }
+
+  @Test
+  void theKeysAfterAnAbsentWriteMoveAlthoughItsOwnIsCertain() {
+    String tasks = calls("asked", "keyed");
+    List<String> original = originalKeys(play(tasks));
+    RunSimulator play = resume(freeze(play(tasks).start("{}")), false);
+
+    answer(resolve(play, "retry"));
+
+    assertThat(keys(play)).hasSize(2).startsWith(original.getFirst());
+    assertThat(keys(play).getLast()).isNotIn(original);
+  }
+
+  @Test
+  void aHeldCompensationGetsAnUnusedKeyAfterTheRelease() {
+    RunSimulator play = release(control(reserved(PAUSE), Verb.CANCEL));
+
+    resolve(play, "retry").crash();
+
+    assertThat(keys(play)).hasSize(2).containsOnly(keys(play).getFirst());
+    assertThat(keys(play).getFirst()).matches(".*-\\d{16}");
+  }
+
+  @Test
   void aLostAnswerInTheCopyShiftsNoKey() {
     String tasks = calls("keyed", "keyed");
     RunSimulator play = answer(restored(tasks).crash());
@@ -394,6 +429,14 @@ class RestoreRulesTest {
     assertThat(asked(resolve(restored(calls("asked", "asked")), "succeeded"))).hasSize(1);
     RunSimulator play = answer(answer(resolve(restored(calls("asked", "asked")), "retry")));
     assertThat(play.status()).isEqualTo(RunStatus.COMPLETED);
+  }
+
+  @Test
+  void theOriginalHasGoneOnWithoutAProcessThatItDoesNotAwait() {
+    String process = "- p: {run: {shell: {command: pay}, await: false}}\n";
+    RunSimulator play = resolve(restored(process + calls("asked")), "retry");
+    assertThat(play.sent()).hasSize(1);
+    assertThat(asked(play)).hasSize(1);
   }
 
   @Test
@@ -530,7 +573,7 @@ class RestoreRulesTest {
             .orElseThrow()
             .unstarted();
     RunSimulator child = release(reserved("- nap: {wait: P1D}"));
-    child.give(
+    var cancel =
         new RunInput.Control(
             Verb.CANCEL,
             "parent",
@@ -539,8 +582,8 @@ class RestoreRulesTest {
             order,
             0,
             Optional.empty(),
-            Optional.empty()));
-    assertThat(child.pass(Duration.ofSeconds(1)).sent()).isEmpty();
+            Optional.empty());
+    assertThat(child.give(cancel).pass(Duration.ofSeconds(1)).sent()).isEmpty();
     assertThat(asked(child)).hasSize(1);
   }
 

@@ -7,6 +7,7 @@ import io.signalbox.engine.run.interpreter.agent.MemoryScopeResolver;
 import io.signalbox.engine.run.interpreter.authorization.PseudonymRestorer;
 import io.signalbox.engine.run.interpreter.decision.DecisionContext;
 import io.signalbox.engine.run.interpreter.task.TaskCompleter;
+import io.signalbox.engine.run.state.CallSideEffects;
 import io.signalbox.engine.run.state.TaskExecution;
 import io.signalbox.engine.run.state.TaskState;
 import io.signalbox.protocol.definition.CallKind;
@@ -58,9 +59,7 @@ public record CallSender(
       var abilities = AgentMessageBuilder.capabilities(context.rules(), call.target());
       MemoryScopeResolver.recordingRefusal(context, sent, session, abilities)
           .ifPresent(context::record);
-    } else if (call.kind() == CallKind.PROCESS
-        && call.stage() == TaskState.Stage.SENT
-        && !call.arguments().path("await").asBoolean(true)) {
+    } else if (CallSideEffects.isUnawaitedProcess(call) && call.stage() == TaskState.Stage.SENT) {
       completer.complete(sent, sent.input());
     }
   }

@@ -95,7 +95,7 @@ public record UnknownOutcomeHandler(
     switch (policy) {
       case IDEMPOTENT -> {
         if (delay.isZero()) {
-          gate.resend(execution, call, CallRecorder.HARMLESS_RESEND);
+          resend(execution, call, CallRecorder.HARMLESS_RESEND);
         } else {
           recorder.holdUnknown(execution, call, reason, delay);
         }
@@ -215,7 +215,7 @@ public record UnknownOutcomeHandler(
         context.record(
             new RunEvent.CallResolved(
                 execution.id(), execution.task(), call.key(), "retry", by, reason));
-        gate.resend(execution, call, reason);
+        resend(execution, call, reason);
       } else {
         applyPolicy(execution, call, reason);
       }
@@ -310,8 +310,20 @@ public record UnknownOutcomeHandler(
     }
     outcome.ifPresentOrElse(
         result -> settler.settle(execution, call, result, "person"),
-        () -> gate.resend(execution, call, "a person resolved it with a retry"));
+        () -> resend(execution, call, "a person resolved it with a retry"));
     return Optional.empty();
+  }
+
+  /** Only a restore makes a process that is not awaited wait, and its task ends once it is sent. */
+  private void resend(TaskExecution execution, TaskState.Calling call, String reason) {
+    gate.resend(execution, call, reason);
+    TaskExecution sent = context.state().live().get(execution.id());
+    if (sent != null
+        && sent.work() instanceof TaskState.Calling it
+        && it.stage() == Stage.SENT
+        && CallSideEffects.isUnawaitedProcess(it)) {
+      completer.complete(sent, sent.input());
+    }
   }
 
   private boolean isOwnProgram(String principal) {

@@ -237,7 +237,9 @@ public record RestoreRules(DecisionContext context) {
     List<Long> within = new ArrayList<>();
     TaskExecution inner = execution;
     for (TaskExecution outer : context.state().lineage(execution).skip(1).toList()) {
-      if (doubt.get() == RestoreDoubt.COMPENSATION || mayBypass(outer, inner)) {
+      if (doubt.get() == RestoreDoubt.COMPENSATION
+          || CallSideEffects.isUnawaitedProcess(call)
+          || mayBypass(outer, inner)) {
         break;
       }
       if (!(outer.work() instanceof TaskState.Forking)) {
