@@ -11,6 +11,7 @@ import io.signalbox.engine.run.interpreter.agent.GuardrailSelector;
 import io.signalbox.engine.run.interpreter.call.ModelCallHandler;
 import io.signalbox.engine.run.interpreter.decision.FreezeRules;
 import io.signalbox.engine.run.interpreter.decision.ReplayRules;
+import io.signalbox.engine.run.interpreter.decision.RestoreRules;
 import io.signalbox.engine.run.job.CallTracing;
 import io.signalbox.engine.run.state.AbandonedCalls;
 import io.signalbox.engine.run.state.CallEventApplier;
@@ -176,7 +177,10 @@ public final class RunEffectDeriver {
                   .filter(_ -> !execution.children().isEmpty())
                   .stream());
       case TaskState.Calling work when work.kind() == CallKind.WORKFLOW ->
-          ChildRunEffects.pending(run, state, execution, work);
+          // A child inherits the doubt, so it waits until the run has recorded the restore.
+          state.replay().isEmpty() && RestoreRules.predatesRestore(rules, state)
+              ? Stream.of()
+              : ChildRunEffects.pending(run, state, execution, work);
       case TaskState.CancellingChild work ->
           Stream.of(ChildRunEffects.cancel(run, state, execution.task(), work));
       case TaskState.Abandoned _ -> Stream.of();

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.engine.run.interpreter.decision.RunInput;
-import io.signalbox.protocol.ErrorCode;
 import io.signalbox.engine.run.state.JobActions;
-import io.signalbox.protocol.quota.TenantLimits;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
@@ -106,10 +106,12 @@ class CallerActionHandlerTest {
     request("a");
     assertThat(job.sent()).isEmpty();
 
-    job.give(new RunInput.Resolved("/do", Optional.empty(), "retry", Optional.empty(), "", "user:op"));
+    job.give(
+        new RunInput.Resolved("/do", Optional.empty(), "retry", Optional.empty(), "", "user:op"));
     collect("a");
 
-    var leases = job.state.live().values().stream().flatMap(it -> JobActions.activeLease(it).stream());
+    var leases =
+        job.state.live().values().stream().flatMap(it -> JobActions.activeLease(it).stream());
     assertThat(leases.toList().getFirst().key()).matches(".*-\\d{16}");
   }
 

@@ -2,7 +2,9 @@ package io.signalbox.engine.run.interpreter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.engine.run.effect.RunEffectDeriver;
 import io.signalbox.engine.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.snapshot.RunSnapshot;
 import io.signalbox.engine.run.state.RunEffect;
 import io.signalbox.engine.run.state.RunViews;
 import io.signalbox.protocol.SessionId;
@@ -264,6 +266,22 @@ class RestoreRulesTest {
     assertThat(repeated.extensions()).containsKey(RestoreDoubt.EVENT_ATTRIBUTE);
   }
 
+  @Test
+  void aChildFromBeforeTheBackupIsNotStartedWithoutItsDoubt() {
+    RunSimulator play = pinChild(play(CHILD).start("{}"));
+    play.now = play.now.plusSeconds(1);
+    play.limits = new TenantLimits(List.of(), List.of(), Optional.of(play.now), false);
+    assertThat(pendingStarts(play)).isEmpty();
+
+    assertThat(pendingStarts(play.crash())).containsExactly(Optional.of(RestoreDoubt.SAME_KEYS));
+  }
+
+  private static Stream<Optional<RestoreDoubt>> pendingStarts(RunSimulator play) {
+    return RunEffectDeriver.pending(RunSimulator.RUN, play.rules(), play.state).stream()
+        .filter(RunEffect.StartChild.class::isInstance)
+        .map(it -> ((RunEffect.StartChild) it).order().doubt());
+  }
+
   private static RunSimulator toChild(RunSimulator play) {
     String key = effects(answer(play), RunEffect.Publish.class).findFirst().orElseThrow().key();
     return pinChild(play.succeed(key, 1, "{}"));
@@ -364,6 +382,15 @@ class RestoreRulesTest {
 
     assertThat(keys(play)).hasSize(2).containsOnly(keys(play).getFirst());
     assertThat(keys(play).getFirst()).matches(".*-\\d{16}");
+  }
+
+  @Test
+  void aSnapshotKeepsTheDoubtAndTheKeys() throws Exception {
+    RunSimulator play = restored(calls("asked", "keyed"));
+    for (var state : List.of(play.state, resolve(play, "retry").state)) {
+      var snapshot = RunSnapshot.of(state, "head", false);
+      assertThat(StoredSnapshots.read(StoredSnapshots.write(snapshot))).isEqualTo(snapshot);
+    }
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.signalbox.engine.run.interpreter.decision;
 
 import io.signalbox.engine.definition.RejectionRule;
+import io.signalbox.engine.policy.tenant.TenantRules;
 import io.signalbox.engine.run.state.CallSideEffects;
 import io.signalbox.engine.run.state.RestoreState;
 import io.signalbox.engine.run.state.RunStartInfo;
@@ -55,7 +56,7 @@ public record RestoreRules(DecisionContext context) {
     boolean isInDoubt =
         RestoreState.of(state).filter(it -> it.stage() == RestoreState.Stage.IN_DOUBT).isPresent();
     if (foundAt().isPresent()) {
-      if (predatesRestore() && !isIdleOnFrozenCopy(input)) {
+      if (predatesRestore(context.rules(), context.state()) && !isIdleOnFrozenCopy(input)) {
         recordRestore(RestoreDoubt.SAME_KEYS);
       }
     } else if (input instanceof RunInput.Control it
@@ -79,17 +80,22 @@ public record RestoreRules(DecisionContext context) {
 
   /** Returns whether the run must stand still, because it cannot record its doubt yet. */
   boolean awaitsUpgrade() {
-    return !context.atLeast(FORMAT_LEVEL) && predatesRestore();
+    return !context.atLeast(FORMAT_LEVEL) && predatesRestore(context.rules(), context.state());
   }
 
   private Optional<Instant> foundAt() {
-    return context.rules().restoredAt().map(it -> it.truncatedTo(ChronoUnit.MILLIS));
+    return foundAt(context.rules());
   }
 
-  private boolean predatesRestore() {
-    RunStartInfo run = context.state().startInfo();
+  private static Optional<Instant> foundAt(TenantRules rules) {
+    return rules.restoredAt().map(it -> it.truncatedTo(ChronoUnit.MILLIS));
+  }
+
+  /** Returns whether the run is older than a restore that it has not recorded yet. */
+  public static boolean predatesRestore(TenantRules rules, RunState state) {
+    RunStartInfo run = state.startInfo();
     Instant checkedAt = run.restore().map(RestoreState::foundAt).orElse(run.at());
-    return foundAt().filter(checkedAt::isBefore).isPresent();
+    return foundAt(rules).filter(checkedAt::isBefore).isPresent();
   }
 
   /** A frozen copy leaves a run's journal alone until there is something to remember. */
