@@ -138,7 +138,7 @@ public record RunInterpreter(
   }
 
   private static boolean isNothingToResolveYet(TenantRules rules, RunState state) {
-    return FreezeRules.isFrozenCopy(rules)
+    return rules.limits().findCopyFreeze().isPresent()
         && state.phase() instanceof RunPhase.Running
         && state.live().values().stream()
             .noneMatch(

@@ -51,11 +51,6 @@ public final class FreezeRules {
     return findCopyFreeze(rules).map(state::pausedBy).orElse(state);
   }
 
-  /** Returns whether the database is a copy that was neither resumed nor released. */
-  public static boolean isFrozenCopy(TenantRules rules) {
-    return findCopyFreeze(rules).isPresent();
-  }
-
   private static Optional<Freeze> findCopyFreeze(TenantRules rules) {
     return rules.limits().freezes().stream().filter(Freeze::isOfCopy).findFirst();
   }

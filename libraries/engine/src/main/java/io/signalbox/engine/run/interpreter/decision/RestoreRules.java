@@ -100,7 +100,7 @@ public record RestoreRules(DecisionContext context) {
 
   /** A frozen copy leaves a run's journal alone until there is something to remember. */
   private boolean isIdleOnFrozenCopy(RunInput input) {
-    return FreezeRules.isFrozenCopy(context.rules())
+    return context.rules().limits().findCopyFreeze().isPresent()
         && (input instanceof RunInput.Tick || input instanceof RunInput.Recovered)
         && !mayEndEarly()
         && context.state().live().values().stream()
