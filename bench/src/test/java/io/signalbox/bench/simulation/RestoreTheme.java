@@ -171,10 +171,9 @@ record RestoreTheme() implements Theme {
 
     private void noteRecognition(Effect earlier, String item, String count) {
       if (!earlier.what().equals(item)) {
-        String detail = "The %s was taken for the %s, whose key it has.";
-        confusions.add(
-            new Violation(
-                Rule.NOTHING_LOST, "key-of-another-write", detail.formatted(item, earlier.what())));
+        String detail =
+            "The %s was taken for the %s, whose key it has.".formatted(item, earlier.what());
+        confusions.add(new Violation(Rule.NOTHING_LOST, "key-of-another-write", detail));
       } else if (isRestored() && earlier.at() > backedUpAt && earlier.at() < resumedAt) {
         cluster.queue.count(count);
       }
