@@ -2,7 +2,9 @@ package io.signalbox.engine.run.interpreter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.engine.run.effect.RunEffectDeriver;
 import io.signalbox.engine.run.interpreter.decision.RunInput;
+import io.signalbox.engine.run.snapshot.RunSnapshot;
 import io.signalbox.engine.run.state.RunEffect;
 import io.signalbox.engine.run.state.RunViews;
 import io.signalbox.protocol.SessionId;
@@ -264,6 +266,22 @@ class RestoreRulesTest {
     assertThat(repeated.extensions()).containsKey(RestoreDoubt.EVENT_ATTRIBUTE);
   }
 
+  @Test
+  void aChildFromBeforeTheBackupIsNotStartedWithoutItsDoubt() {
+    RunSimulator play = pinChild(play(CHILD).start("{}"));
+    play.now = play.now.plusSeconds(1);
+    play.limits = new TenantLimits(List.of(), List.of(), Optional.of(play.now), false);
+    assertThat(pendingStarts(play)).isEmpty();
+
+    assertThat(pendingStarts(play.crash())).containsExactly(Optional.of(RestoreDoubt.SAME_KEYS));
+  }
+
+  private static Stream<Optional<RestoreDoubt>> pendingStarts(RunSimulator play) {
+    return RunEffectDeriver.pending(RunSimulator.RUN, play.rules(), play.state).stream()
+        .filter(RunEffect.StartChild.class::isInstance)
+        .map(it -> ((RunEffect.StartChild) it).order().doubt());
+  }
+
   private static RunSimulator toChild(RunSimulator play) {
     String key = effects(answer(play), RunEffect.Publish.class).findFirst().orElseThrow().key();
     return pinChild(play.succeed(key, 1, "{}"));
@@ -332,6 +350,50 @@ class RestoreRulesTest {
   }
 
   @Test
+  void aWriteThatTheCopyHasSentKeepsItsKey() {
+    RunSimulator play = restored(calls("keyed"));
+    for (int i = 0; i < 20 && asked(play).isEmpty(); i++) {
+      play.crash().pass(Duration.ofMinutes(2));
+    }
+    int attempts = play.sent().size();
+
+    resolve(play, "retry");
+
+    assertThat(keys(play)).hasSize(attempts + 1).containsOnly(keys(play).getFirst());
+  }
+
+  @Test
+  void theKeysAfterAnAbsentWriteMoveAlthoughItsOwnIsCertain() {
+    String tasks = calls("asked", "keyed");
+    List<String> original = originalKeys(play(tasks));
+    RunSimulator play = resume(freeze(play(tasks).start("{}")), false);
+
+    answer(resolve(play, "retry"));
+
+    assertThat(keys(play)).hasSize(2).startsWith(original.getFirst());
+    assertThat(keys(play).getLast()).isNotIn(original);
+  }
+
+  @Test
+  void aHeldCompensationGetsAnUnusedKeyAfterTheRelease() {
+    RunSimulator play = release(control(reserved(PAUSE), Verb.CANCEL));
+
+    resolve(play, "retry").crash();
+
+    assertThat(keys(play)).hasSize(2).containsOnly(keys(play).getFirst());
+    assertThat(keys(play).getFirst()).matches(".*-\\d{16}");
+  }
+
+  @Test
+  void aSnapshotKeepsTheDoubtAndTheKeys() throws Exception {
+    RunSimulator play = restored(calls("asked", "keyed"));
+    for (var state : List.of(play.state, resolve(play, "retry").state)) {
+      var snapshot = RunSnapshot.of(state, "head", false);
+      assertThat(StoredSnapshots.read(StoredSnapshots.write(snapshot))).isEqualTo(snapshot);
+    }
+  }
+
+  @Test
   void aLostAnswerInTheCopyShiftsNoKey() {
     String tasks = calls("keyed", "keyed");
     RunSimulator play = answer(restored(tasks).crash());
@@ -394,6 +456,14 @@ class RestoreRulesTest {
     assertThat(asked(resolve(restored(calls("asked", "asked")), "succeeded"))).hasSize(1);
     RunSimulator play = answer(answer(resolve(restored(calls("asked", "asked")), "retry")));
     assertThat(play.status()).isEqualTo(RunStatus.COMPLETED);
+  }
+
+  @Test
+  void theOriginalHasGoneOnWithoutAProcessThatItDoesNotAwait() {
+    String process = "- p: {run: {shell: {command: pay}, await: false}}\n";
+    RunSimulator play = resolve(restored(process + calls("asked")), "retry");
+    assertThat(play.sent()).hasSize(1);
+    assertThat(asked(play)).hasSize(1);
   }
 
   @Test
@@ -530,7 +600,7 @@ class RestoreRulesTest {
             .orElseThrow()
             .unstarted();
     RunSimulator child = release(reserved("- nap: {wait: P1D}"));
-    child.give(
+    var cancel =
         new RunInput.Control(
             Verb.CANCEL,
             "parent",
@@ -539,8 +609,8 @@ class RestoreRulesTest {
             order,
             0,
             Optional.empty(),
-            Optional.empty()));
-    assertThat(child.pass(Duration.ofSeconds(1)).sent()).isEmpty();
+            Optional.empty());
+    assertThat(child.give(cancel).pass(Duration.ofSeconds(1)).sent()).isEmpty();
     assertThat(asked(child)).hasSize(1);
   }
 
