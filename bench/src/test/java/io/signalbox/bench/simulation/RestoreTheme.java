@@ -40,6 +40,7 @@ import java.util.function.Consumer;
  */
 record RestoreTheme() implements Theme {
   private static final int ORDERS = 4;
+  private static final int FAILOVER_ONE_IN = 5;
 
   /** The original's last requests arrive within this time. */
   private static final Duration OUTAGE = SimulatedExecutor.MAX_TRANSIT.plusSeconds(4);
@@ -50,8 +51,14 @@ record RestoreTheme() implements Theme {
 
   record Restore() implements RestoreStep {}
 
+  /** A backup and its restore at the same moment. */
+  record Failover() implements RestoreStep {}
+
   /** The operator trusts the keys only if no fault has given the original further events. */
   record Resume(boolean trustsKeys) implements RestoreStep {}
+
+  /** Releases a copy that has lost nothing, as after a synchronous failover. */
+  record Release() implements RestoreStep {}
 
   record StartOrder(int number, OrderWorkflow workflow) implements RestoreStep {}
 
@@ -66,6 +73,14 @@ record RestoreTheme() implements Theme {
         steps.add(new StartOrder(number, OrderWorkflow.of(random)));
         steps.add(new Step.Pause(random.nextInt(500)));
       }
+    }
+    if (random.nextInt(FAILOVER_ONE_IN) == 0) {
+      steps.addAll(List.of(new Failover(), new CancelOrder(0)));
+      if (random.nextBoolean()) {
+        steps.addAll(List.of(new Resume(false), new Step.Pause(random.nextInt(3_000))));
+      }
+      steps.addAll(List.of(new Release(), new Step.Pause(random.nextInt(30_000))));
+      return base.withSteps(steps);
     }
     int backup = random.nextInt(1, steps.size() + 1);
     steps.add(backup, new BackUp());
@@ -83,6 +98,10 @@ record RestoreTheme() implements Theme {
     }
     steps.add(new Step.Pause(random.nextInt(30_000)));
     return base.withSteps(steps);
+  }
+
+  static boolean restores(Step step) {
+    return step instanceof Restore || step instanceof Failover;
   }
 
   @Override
@@ -120,6 +139,7 @@ record RestoreTheme() implements Theme {
     private long backedUpAt = Long.MAX_VALUE;
     private long restoredAt = Long.MAX_VALUE;
     private long resumedAt = Long.MAX_VALUE;
+    private long releasedAt = Long.MAX_VALUE;
 
     Operator(SimulatedCluster cluster, OutsideWorld world) {
       this.cluster = cluster;
@@ -196,6 +216,20 @@ record RestoreTheme() implements Theme {
         case Restore _ -> {
           backup.ifPresent(this::restore);
           cluster.queue.after(OUTAGE, () -> replyTo.accept(DONE));
+        }
+        case Failover _ -> {
+          handle(new BackUp(), _ -> {});
+          handle(new Restore(), replyTo);
+        }
+        case Release _ -> {
+          if (isRestored()) {
+            releasedAt = world.now();
+            resumedAt = Math.min(resumedAt, releasedAt);
+            cluster.changeRules(SimulatedCatalog::releaseCopy);
+            cluster.sweep();
+            cluster.queue.count("database released");
+          }
+          replyTo.accept(DONE);
         }
         case Resume it -> {
           resume(it.trustsKeys() && !hasFaulted);
@@ -299,6 +333,7 @@ record RestoreTheme() implements Theme {
         if (isRepeat) {
           found.add(twice("repeated-after-restore", "The copy has repeated %s.", late));
         } else if (late.what().startsWith(OrderWorkflow.UNDO)
+            && late.at() < releasedAt
             && resolvedAt.getOrDefault(root, Long.MAX_VALUE) > late.at()) {
           found.add(twice("compensated-after-restore", "No person has decided on %s.", late));
         }

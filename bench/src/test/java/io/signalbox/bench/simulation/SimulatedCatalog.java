@@ -254,6 +254,12 @@ final class SimulatedCatalog {
     rules = Optional.empty();
   }
 
+  /** Lets the copy send all of its work. */
+  void releaseCopy() {
+    restoredAt = Optional.empty();
+    resumeCopy(false);
+  }
+
   /** Connects the principal to every tool that needs an account, or removes the connections. */
   void setConnected(String principal, boolean isConnected, Instant now) {
     for (ToolDefinition tool : tools.values()) {

@@ -157,7 +157,7 @@ record Simulation(History history, Set<SimulatedFault> faults, boolean hasSafeDe
         settle(player, gateway);
       }
       evidence = player.collect();
-      if (history.steps().stream().anyMatch(RestoreTheme.Restore.class::isInstance)) {
+      if (history.steps().stream().anyMatch(RestoreTheme::restores)) {
         // The general rules assume that the journal keeps what it has stored.
         return new Result(
             Optional.of(evidence), gateway.checkThemes(evidence), queue.counts(), queue.story());
