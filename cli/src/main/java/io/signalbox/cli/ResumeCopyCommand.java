@@ -18,6 +18,10 @@ final class ResumeCopyCommand extends ServerCommand {
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
+    if (trustsKeys) {
+      TerminalWriter.warn(
+          "A trusted key is wrong if the original has retried a call of that run since the backup, or had other further events in it. The write is then repeated.");
+    }
     if (!yes && !InputReader.confirm("Has the original gateway stopped for good?")) {
       throw CliException.local("The copy was not resumed.", "Answer yes, or pass --yes.");
     }

@@ -97,7 +97,7 @@ final class ServerRetentionCommand extends ServerCommand {
     out.println(
         "This applies to every tenant, also if it has chosen a longer time for its model calls.");
     out.println(
-        "A run is deleted with its history and audit entries. Unfinished runs, usage totals and work under a legal hold stay.");
+        "A run is deleted with its history and audit entries. Unfinished runs, unresolved outcomes, usage totals and work under a legal hold stay.");
   }
 
   private void printTimes(JsonNode retention, String verb) {

@@ -38,7 +38,7 @@ class ExpiredRunsTest {
             connection -> {
               runs(connection, "away", 5_000, "2024-02-01");
               runs(connection, "there", 1, "2024-05-01");
-              runs(connection, "live", 2, "2024-08-01");
+              runs(connection, "live", 3, "2024-08-01");
               return execute(
                   connection,
                   """
@@ -47,6 +47,7 @@ class ExpiredRunsTest {
                   update event_journal set live = null, ended = '2024-05-01'
                     where persistence_id like 'run|t|there%';
                   delete from event_journal where persistence_id like 'run|t|away%';
+                  update run_view set waiting_for = '["outcome live-3-4"]' where id = 'live-3';
                   update archive_progress set ended_at = '2024-07-01 00:00Z'
                   """);
             });
@@ -99,6 +100,14 @@ class ExpiredRunsTest {
     return DATABASE
         .database()
         .callBlocking(connection -> ExpiredRunFinder.find(connection, settings));
+  }
+
+  @Test
+  void aRunIsKeptWhileAPersonHasToResolveOneOfItsCalls() throws SQLException {
+    List<ExpiredRunFinder.ExpiredRun> expired =
+        DATABASE.database().callBlocking(it -> ExpiredRunFinder.find(it, SETTINGS));
+
+    assertThat(expired).extracting(it -> it.run().id()).contains("live-2").doesNotContain("live-3");
   }
 
   @Test

@@ -13,7 +13,7 @@ import java.util.Map;
 
 /**
  * Finds ended runs in the views that are older than their retention rule allows. Runs whose archive
- * has been removed from the database are excluded.
+ * has been removed from the database are excluded, and so are those with an unknown outcome.
  */
 public final class ExpiredRunFinder {
   /**
@@ -37,6 +37,7 @@ public final class ExpiredRunFinder {
         where v.status = span.status and v.ended_at >= span.since and v.ended_at < span.until
           and v.ended_at < now() - ? * interval '1 millisecond'
           and %s
+          and not jsonb_path_exists(v.waiting_for, '$[*] ? (@ starts with "outcome ")')
           and not exists (select 1 from legal_hold h where h.tenant = v.tenant
             and h.namespace in ('', v.namespace) and h.run in ('', v.id))
           and (select j.sequence_number from event_journal j where j.sequence_number = 1

@@ -226,7 +226,9 @@ public record RestoreState(
     PMap<Long, Boolean> calls = persistent(doubted);
     Optional<TaskState.Calling> call = CallEventApplier.currentCall(after, id);
     if (stage == Stage.RELEASED || call.isEmpty()) {
-      return calls.minus(id);
+      boolean isAbandoned =
+          AbandonedCalls.all(after).anyMatch(it -> AbandonedCalls.of(it).id() == id);
+      return isAbandoned && stage == Stage.IN_DOUBT ? calls : calls.minus(id);
     }
     return switch (event) {
       case RunEvent.CallDispatched it when it.standsForOriginal() ->

@@ -176,6 +176,19 @@ class RestoreRulesTest {
     assertThat(play.sent()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"asked", "failing", "probed"})
+  void aWriteStaysInDoubtAfterItsRunIsCancelled(String tool) {
+    RunSimulator play = resume(freeze(play(PAUSE + calls(tool)).start("{}")), false);
+
+    control(play, Verb.CANCEL).pass(Duration.ofMinutes(5));
+
+    assertThat(play.sent()).isEmpty();
+    assertThat(asked(play)).hasSize(1);
+    assertThat(lastUnknown(play).code()).contains("restored");
+    assertThat(asked(resolve(play, "failed"))).isEmpty();
+  }
+
   @Test
   void aReadJustRuns() {
     RunSimulator play = restored(calls("look"));

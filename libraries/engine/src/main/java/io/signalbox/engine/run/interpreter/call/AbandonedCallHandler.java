@@ -6,6 +6,7 @@ import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.engine.run.state.AbandonedCalls;
 import io.signalbox.engine.run.state.DueTimes;
 import io.signalbox.engine.run.state.GivenUpCall;
+import io.signalbox.engine.run.state.RestoreState;
 import io.signalbox.engine.run.state.RunViews;
 import io.signalbox.engine.run.state.TaskExecution;
 import io.signalbox.engine.run.state.TaskState;
@@ -113,7 +114,21 @@ public record AbandonedCallHandler(DecisionContext context) {
   private void applyPolicy(TaskExecution execution, String detail) {
     TaskState.Abandoned it = AbandonedCalls.of(execution);
     String reason = "the call's task ended early, and " + detail;
-    if (canProbe(execution)) {
+    if (RestoreState.of(context.state())
+        .filter(restore -> restore.doubted().containsKey(it.id()))
+        .isPresent()) {
+      // Neither a probe nor the policy can tell what the original has done since.
+      String restored =
+          "the call's task ended early, but the database was restored, and the original may have made this call after the backup";
+      record(
+          new RunEvent.CallUnknown(
+              it.id(),
+              execution.task(),
+              it.call().key(),
+              OnUnknownOutcome.ASK,
+              restored,
+              ErrorCode.RESTORED.asField()));
+    } else if (canProbe(execution)) {
       Instant until = context.now().plus(PROBE_LEASE);
       context.record(
           new RunEvent.CallProbed(
