@@ -40,9 +40,9 @@ describe('a history summarized as steps', () => {
     expect(calls).toMatchObject([{ key: 'k', attempts: 2, state: 'succeeded', answer: { id: 7 }, at: at(0) }])
   })
 
-  it('marks the calls whose keys a restore may have shifted', () => {
-    const { calls } = summarize(events(['tool.called', '/do/0/book', { key: 'a' }], ['workflow.restored', ''], ['tool.called', '/do/1/pay', { key: 'b' }]))
-    expect(calls.map((it) => it.followsRestore)).toEqual([false, true])
+  it('has the idempotency key of the last attempt, which a restore can change', () => {
+    const { calls } = summarize(events(['tool.called', '/do/0/book', { key: 'a' }], ['tool.called', '/do/1/pay', { key: 'b', idempotencyKey: 'c' }], ['tool.called', '/do/1/pay', { key: 'b', idempotencyKey: 'd' }]))
+    expect(calls.map((it) => it.idempotencyKey)).toEqual(['a', 'd'])
   })
 
   it('shows the state that the gateway reports for a call', () => {

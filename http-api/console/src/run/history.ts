@@ -15,8 +15,8 @@ export function callStateOf({ callState, data }: HistoryEvent): CallState | unde
 export interface Step { state: State; from: number; to?: number; input?: unknown; output?: unknown; error?: Fault; times: number }
 export interface Fault { title?: string; detail?: string; status?: number; code?: string }
 
-/** An external call, identified by its key. That is also its idempotency key, unless the call follows a restore. */
-export interface Call { key: string; task: string; target: string; agent: boolean; model: boolean; at: string; state: CallState; attempts: number; what: unknown; answer?: unknown; fault?: string; by?: string; ended?: string; followsRestore?: boolean }
+/** An external call, identified by its key. The service gets `idempotencyKey`, which differs from it only after a restore. */
+export interface Call { key: string; idempotencyKey: string; task: string; target: string; agent: boolean; model: boolean; at: string; state: CallState; attempts: number; what: unknown; answer?: unknown; fault?: string; by?: string; ended?: string }
 
 export interface HistorySummary { steps: Map<string, Step>; calls: Call[]; people: number; started?: HistoryEvent; ended?: HistoryEvent }
 
@@ -40,7 +40,6 @@ export function summarize(events: HistoryEvent[]): HistorySummary {
   const flow = new Flow()
   const callStates = new Map<unknown, CallState>()
   const waiting = new Map<string, Map<unknown, State>>()
-  let isRestored = false
   for (const event of events) {
     const { type, task, time, data } = event
     const at = Date.parse(time)
@@ -49,8 +48,7 @@ export function summarize(events: HistoryEvent[]): HistorySummary {
     if (type === 'workflow.retried' || type === 'workflow.forked') told.ended = undefined
     if (type === 'approval.requested') asked.set(String(data.approvalId), at)
     if ((type === 'approval.decided' && data.settled) || type === 'approval.expired') told.people += at - (asked.get(String(data.approvalId)) ?? at)
-    isRestored ||= type === 'workflow.restored'
-    trackCall(event, calls, keys, isRestored)
+    trackCall(event, calls, keys)
     const value = flow.take(event)
     if (task === '') continue
     const step = told.steps.get(task)
@@ -88,14 +86,14 @@ function stepOfCalls({ type, task, callState, data }: HistoryEvent, waiting: Map
 }
 
 /** `keys` has the key of each task execution's call, because an approval or a cancellation names only the execution. */
-function trackCall(event: HistoryEvent, calls: Map<string, Call>, keys: Map<unknown, string>, isRestored: boolean) {
+function trackCall(event: HistoryEvent, calls: Map<string, Call>, keys: Map<unknown, string>) {
   const { type, task, time, data } = event
   const key = (data.key as string | undefined) ?? keys.get(data.id)
   if (!key) return
   const call = calls.get(key)
   if (['tool.called', 'model.called', 'message.sent', 'run.requested', 'process.started'].includes(type)) {
     keys.set(data.id, key)
-    calls.set(key, { key, task, target: String(data.target), agent: type === 'message.sent', model: type === 'model.called', at: call?.at ?? time, state: event.callState ?? 'sent', attempts: Number(data.attempt ?? 1), what: data.arguments, followsRestore: call?.followsRestore ?? isRestored })
+    calls.set(key, { key, idempotencyKey: String(data.idempotencyKey ?? key), task, target: String(data.target), agent: type === 'message.sent', model: type === 'model.called', at: call?.at ?? time, state: event.callState ?? 'sent', attempts: Number(data.attempt ?? 1), what: data.arguments })
     return
   }
   if (!call) return

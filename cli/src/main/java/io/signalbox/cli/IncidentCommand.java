@@ -20,6 +20,7 @@ final class IncidentCommand extends ServerCommand {
   private static final int MAX_RETRIES = 15;
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
   private static final Pattern CALL = Pattern.compile("(.+)-(\\d{1,9})");
+  private static final Pattern RESTORED_CALL = Pattern.compile("(.+)-\\d{16}");
   private static final Pattern AGE = Pattern.compile("(\\d{1,5})([mhd])");
 
   @Parameters(arity = "0..1", paramLabel = "TEXT", description = "A passage of the content.")
@@ -86,6 +87,13 @@ final class IncidentCommand extends ServerCommand {
     from.ifPresent(it -> request.put("from", time(it)));
     to.ifPresent(it -> request.put("to", time(it)));
     if (call.isPresent()) {
+      Matcher restored = RESTORED_CALL.matcher(call.get());
+      if (restored.matches()) {
+        throw CliException.local(
+            "\"" + call.get() + "\" is the idempotency key of a restored call, not its key.",
+            "Find the event with this idempotencyKey in `signalbox runs watch %s --json`, and give its key."
+                .formatted(restored.group(1)));
+      }
       Matcher key = CALL.matcher(call.get());
       if (!key.matches()) {
         throw CliException.local(

@@ -164,12 +164,15 @@ class DatabaseCopyJourney {
 
           client.post(RESUME, "{}").expect(200);
 
-          client.post("/v1/chat/completions", CHAT).expect(200);
+          assertThat(client.get("/v1/me").json().has("frozenCopy")).isFalse();
+          // Both nodes share this JVM's OutboundLock, so neither can send until both have resumed.
           Eventually.get(
               "a model call on the other node",
               () -> other.post("/v1/chat/completions", CHAT).response().statusCode(),
               it -> it == 200);
+          client.post("/v1/chat/completions", CHAT).expect(200);
           assertThat(outside.received(MODEL_PATH)).as("the refused calls stay unsent").hasSize(2);
+          approve(other, "accepted");
           other.completed("accepted");
           publish(other, "second");
           // Two orders, the overdue firing, and the runs of an emitted and of a gathered event.
@@ -282,7 +285,13 @@ class DatabaseCopyJourney {
   private static void leaveTriggers(Client client) throws Exception {
     String pay = "do: [{pay: {call: tool, with: {tool: pay, arguments: {}}}}]";
     client.put("/v1/agents/clerk", "{model: own/m}").expect(201);
-    client.deploy("orders", pay);
+    client.deploy(
+        "orders",
+        """
+        do:
+          - sign: {call: approval, with: {title: Sign, approvers: ['role:officer']}}
+          - pay: {call: tool, with: {tool: pay, arguments: {}}}
+        """);
     client.deploy("follows", "schedule: {on: {one: {with: {type: signed}}}}\n" + pay);
     client.deploy(
         "gathers",

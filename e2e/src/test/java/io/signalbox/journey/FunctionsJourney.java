@@ -264,7 +264,7 @@ class FunctionsJourney {
     String task = admin.waiting(own, "outcome").at("/waitingFor/0/task").asText();
     String retry = "{task: %s, outcome: retry, reason: unpaid}".formatted(task);
     assertThat(caller.post("/v1/runs/" + own + "/resolve", retry).expect(403).json().toString())
-        .contains("own interrupted call");
+        .contains("own interrupted action");
     admin.post("/v1/runs/" + own + "/resolve", retry).expect(202);
     call.complete("paid");
   }

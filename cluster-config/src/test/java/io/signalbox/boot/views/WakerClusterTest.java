@@ -50,7 +50,7 @@ class WakerClusterTest {
   }
 
   @Test
-  void activeRunsArePingedAtTheStartAndAgainWhenANodeIsGone() throws Exception {
+  void activeRunsArePingedAtTheStartAtAnotherNodesRequestAndWhenANodeIsGone() throws Exception {
     write();
     try (ViewsHarness views = new ViewsHarness(DATABASE.database())) {
       views.reader();
@@ -68,8 +68,12 @@ class WakerClusterTest {
       sharded(second.system());
       WakeService.start(
           first.system(), DATABASE.database(), ViewsHarness.SETTINGS, Duration.ofMinutes(1));
-      WakeService.start(
-          second.system(), DATABASE.database(), ViewsHarness.SETTINGS, Duration.ofMinutes(1));
+      var remote =
+          WakeService.start(
+              second.system(), DATABASE.database(), ViewsHarness.SETTINGS, Duration.ofMinutes(1));
+      assertThat(runs.receiveMessage(TIMEOUT)).isEqualTo(new RunCommand.Wake(1));
+
+      remote.tell(new WakeService.SweepAll());
       assertThat(runs.receiveMessage(TIMEOUT)).isEqualTo(new RunCommand.Wake(1));
       Cluster leaving = Cluster.get(second.system());
       leaving.manager().tell(Leave.create(leaving.selfMember().address()));

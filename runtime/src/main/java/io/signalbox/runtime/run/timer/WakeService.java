@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.timer;
 
 import io.signalbox.protocol.NodeRole;
+import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops;
@@ -46,7 +47,7 @@ public final class WakeService {
   public sealed interface Command {}
 
   /** Pings all currently active entities, because in-memory state may have been lost. */
-  public record SweepAll() implements Command {}
+  public record SweepAll() implements Command, Sent {}
 
   /** A node has left the cluster, and its in-memory state is lost. */
   record NodeLost() implements Command {}

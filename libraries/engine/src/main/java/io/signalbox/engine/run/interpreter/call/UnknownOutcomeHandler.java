@@ -290,7 +290,7 @@ public record UnknownOutcomeHandler(
     if (outcome.isEmpty() && JobActions.isAction(execution) && isOwnProgram(resolution.by())) {
       return Optional.of(
           new Refusal.NotAllowed(
-              "An agent cannot repeat its own interrupted call. Let a person resolve it, or declare the protected function idempotent.",
+              "An agent cannot repeat its own interrupted action. Let a person resolve it, or declare the protected function idempotent.",
               "own-action"));
     }
     context.record(
