@@ -5,4 +5,6 @@ export function sizeInWords(bytes: number): string {
 }
 
 export const growthInWords = (bytesPerDay: number | undefined): string =>
-  bytesPerDay === undefined ? 'Not known yet' : `${bytesPerDay < 0 ? '−' : '+'}${sizeInWords(Math.abs(bytesPerDay))} a day`
+  bytesPerDay === undefined
+    ? 'Not known yet'
+    : `${bytesPerDay < 0 ? '−' : '+'}${sizeInWords(Math.abs(bytesPerDay))} a day`
