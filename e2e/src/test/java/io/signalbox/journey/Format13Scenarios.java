@@ -67,6 +67,15 @@ record Format13Scenarios(Client client, StubOpenAiModel model) {
             "/v1/runs/interrupted/resolve",
             "{task: /do/0/charge, outcome: succeeded, result: {id: late}, reason: seen}")
         .expect(202);
+    // The dump is a copy, and the run was cancelled before its release, so a person must decide.
+    String undo =
+        Eventually.get(
+            "the compensation waits",
+            () -> client.run("interrupted").at("/waitingFor/0/task").asText(),
+            it -> it.contains("compensate"));
+    assertThat(sent("I-1")).isEmpty();
+    String retry = "{task: '%s', outcome: retry, reason: unsent}".formatted(undo);
+    client.post("/v1/runs/interrupted/resolve", retry).expect(202);
     assertThat(client.ended("interrupted").path("status").asText()).isEqualTo("cancelled");
     assertThat(sent("I-1")).singleElement().asString().contains("late", "70");
     JournalChainReader.isWhole(StoredDataJourney.DATABASE, "interrupted");
