@@ -209,13 +209,16 @@ export function ApprovalForm({ approval, submit, session }: Props) {
         <p>{describeRequest(approval)}</p>
       </header>
 
-      {suspended && loss && (
+      {((suspended && loss) || (open && approval.predatesRestore)) && (
         <section className={css.moved} role="alert">
           <h3>
             <Warning size={16} aria-hidden />
             This request may have been decided before
           </h3>
-          <p>{loss} Check in the external systems which calls took effect before you decide.</p>
+          <p>
+            {loss || 'The database was restored, and later decisions were lost. Ask the other approvers.'} Check in the
+            external systems which calls took effect before you decide.
+          </p>
         </section>
       )}
       {open && approval.requesterKeyRevokedAt && (

@@ -55,7 +55,10 @@ export default function HomePage() {
   const isDeveloper = viewer.isPerson && !viewer.administrator && !(may('admin:usage:read') && viewer.teams.length === 0) && (viewer.teams.length > 0 || viewer.separation === 'teams' || !may('run:read'))
   const needsAttention = useAffectedRuns() || doubts || (counts?.faulted ?? 0) + (counts?.failedChats ?? 0) > 0
   const awaitsConnection = useAwaitsConnection()
-  const isOpen = !!useUnsafeStates().data?.items.length
+  const unsafe = useUnsafeStates().data?.items
+  const isOpen = !!unsafe?.length
+  // The gateway lists a frozen copy first.
+  const isFrozen = unsafe?.[0]?.code === 'database_copy'
   const today = useToday()
   const latest = useQuery(recentCalls).data?.items
   // An approver needs no models, and is not told to ask for them.
@@ -65,7 +68,8 @@ export default function HomePage() {
   const unfinished = useOtherUnfinished()
   const open = problems.total
   const pending = questions.length > 0 && `${formatTotal(approvals.data)} ${questions.length === 1 ? 'approval is' : 'approvals are'} waiting for you`
-  const title = open > 0 ? `${number(open)} ${open === 1 ? 'problem is' : 'problems are'} open`
+  const title = isFrozen ? 'This gateway is a frozen copy'
+    : open > 0 ? `${number(open)} ${open === 1 ? 'problem is' : 'problems are'} open`
     : pending ? pending
     : needsAttention || unfinished.length > 0 ? 'Some runs need attention'
     : awaitsConnection ? 'A connection is needed'
@@ -76,6 +80,7 @@ export default function HomePage() {
     : isNew && viewer.teams.length > 0 && 'To make your first call, try a model in the playground, or create a key for your coding agent or SDK.'
   return (
     <Page title={title} lead={open > 0 && pending ? <><Link to="/approvals">{pending}</Link>. {lead}</> : lead}>
+      {isFrozen && <UnsafeStates />}
       <OpenProblems />
       <RunsToRepair problems={unfinished} />
       {!isSkipped() && SETUP_PERMISSIONS.every(may) && <SetupPrompt />}
@@ -106,7 +111,7 @@ export default function HomePage() {
             : <ButtonLink href={`/runs/${line.id}`}>Resolve</ButtonLink>}
         </section>
       ))}
-      <UnsafeStates />
+      {!isFrozen && <UnsafeStates />}
       {offersModels && <GetStarted />}
       {isDeveloper && !isNew && <SpendingSummary title="Your spending" filters={{ key: viewer.principal }} budgets={{ mine: true }} />}
       {viewer.led.map((team) => <SpendingSummary key={team} title={`Spending of ${team}`} filters={{ team }} budgets={{ team }} />)}

@@ -129,3 +129,8 @@ it('explains an exclusion by an edit only if the editor is excluded', () => {
   expect(explain('user:fiona')).toContain('fiona edited the arguments and therefore cannot approve')
   expect(explain('user:lena')).toBeUndefined()
 })
+
+it('marks a listed request that is older than a restore', () => {
+  expect(listedTitle({ title: 'Pay', predatesRestore: true } as Approval)).toBe('Pay (warning: may have been decided before a restore)')
+  expect(listedTitle({ title: 'Pay' } as Approval)).toBe('Pay')
+})

@@ -96,8 +96,9 @@ export function summarizeArguments({ arguments: own, local, preview }: Approval)
   return withVisibleCodes(scalars.map(([key, value]) => `${heading(key)}: ${sentence(value instanceof ExactNumber ? value.digits : brief(value))}`).join(' '))
 }
 
-/** Returns the title for a list. It marks a call that a restarted agent may have made before with other arguments. */
-export const listedTitle = ({ title, terms }: Approval): string => (terms?.rules?.includes('job-changed-effect') ? `${title} (warning: may repeat an earlier call)` : title)
+/** Returns the title for a list. It marks a request from before a restore, and a call that a restarted agent may have made before with other arguments. */
+export const listedTitle = ({ title, terms, predatesRestore }: Approval): string =>
+  predatesRestore ? `${title} (warning: may have been decided before a restore)` : (terms?.rules?.includes('job-changed-effect') ? `${title} (warning: may repeat an earlier call)` : title)
 
 /** Returns the calls of the job that this one may repeat, with their states at the time of the request. */
 export const earlierCalls = ({ tool, details }: Approval) =>

@@ -53,7 +53,7 @@ export function Shell() {
             <b>This gateway is a frozen copy and sends nothing.</b> If it replaces its original, an operator runs <code>signalbox server resume</code>.
           </p>
         )}
-        {who?.restoredWrites && <p role="status" className={css.cut}>Writes from before the restore wait. <Link to="/unresolved">Resolve them.</Link></p>}
+        {who?.restoredWrites && !who.frozenCopy && <p role="status" className={css.cut}>Some calls may have been made before the restore. <Link to="/unresolved">Resolve them.</Link></p>}
         {upgrade?.finalized === false && (
           <p role="status" className={css.cut}>
             <b>The upgrade is not finalized.</b> You can still roll back, and features that need format level {upgrade.newestLevel} are off.

@@ -77,9 +77,12 @@ final class ApprovalsCommand extends PageCommand {
     table.print(out);
   }
 
-  /** Marks a call that a restarted agent may have made before with other arguments. */
+  /** Marks a request from before a restore, and a call that a restarted agent may have made. */
   private static StyledText listedTitle(JsonNode approval) {
     String title = DisplayFormat.truncate(approval.path("title").asText(), 60);
+    if (approval.has("predatesRestore")) {
+      return AnsiStyle.YELLOW.apply(title + " (warning: may have been decided before a restore)");
+    }
     var rules = approval.at("/terms/rules").valueStream().map(JsonNode::asText);
     return rules.anyMatch("job-changed-effect"::equals)
         ? AnsiStyle.YELLOW.apply(title + " (warning: may repeat an earlier call)")
@@ -89,6 +92,9 @@ final class ApprovalsCommand extends PageCommand {
   private void print(JsonNode approval) {
     var title = AnsiStyle.BOLD.apply(approval.path("title").asText());
     out.println(title, "  ", AnsiStyle.ofStatus(approval.path("status").asText()));
+    if (approval.has("predatesRestore")) {
+      printField("warning", ApprovalText.RESTORE_WARNING);
+    }
     approval.optional("request").ifPresent(it -> printField("request", it.asText()));
     printField("asked", DisplayFormat.dateTime(approval.path("requestedAt").asText()));
     if (approval.hasNonNull("expires")) {

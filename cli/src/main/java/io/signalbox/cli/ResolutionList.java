@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
@@ -56,15 +57,28 @@ final class ResolutionList {
 
   private static Line parseLine(String text, int number) throws CliException {
     String[] parts = text.split("\\s+", 3);
-    if (parts.length < 2 || !OUTCOMES.contains(parts[1])) {
+    String outcome = parts.length < 2 ? "" : parts[1].toLowerCase(Locale.ROOT);
+    if (!OUTCOMES.contains(outcome)) {
+      String fault =
+          parts[0].matches(".*[,;].*")
+              ? "is CSV"
+              : outcome.isEmpty()
+                  ? "has no outcome"
+                  : "has the unknown outcome \"" + parts[1] + "\"";
       throw CliException.local(
-          "Line %d has no outcome, so nothing was resolved: %s".formatted(number, text),
-          "Write a key or a run, a space, then succeeded, failed or retry, and optionally a JSON result.");
+          "Line %d %s, so nothing was resolved: %s".formatted(number, fault, text),
+          "Write a key or a run, a space or a tab, then succeeded, failed or retry, and optionally a JSON result. Leave out a header line.");
+    }
+    if (parts.length == 3 && parts[2].matches("\"[^\"\\\\]*\"\".+")) {
+      throw CliException.local(
+          "The result in line %d is quoted as in CSV, so nothing was resolved: %s"
+              .formatted(number, parts[2]),
+          "Remove the outer quotes, and write each doubled quote once.");
     }
     try {
       Optional<JsonNode> result =
           parts.length == 3 ? Optional.of(CliJson.parse(parts[2], "It")) : Optional.empty();
-      return new Line(parts[0], parts[1], result);
+      return new Line(parts[0], outcome, result);
     } catch (CliException notJson) {
       throw CliException.local(
           "The result in line %d is not JSON, so nothing was resolved: %s"

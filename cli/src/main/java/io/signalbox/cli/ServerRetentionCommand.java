@@ -2,6 +2,11 @@ package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine;
@@ -18,13 +23,8 @@ import picocli.CommandLine.Parameters;
 final class ServerRetentionCommand extends ServerCommand {
   static final String DATABASE = "/v1/cluster/database";
   private static final String RETENTION = "/v1/cluster/retention";
-  private static final Map<String, String> SUBJECTS =
-      Map.of(
-          "completed", "Completed runs and model calls",
-          "faulted", "Faulted runs and model calls",
-          "cancelled", "Cancelled runs and model calls",
-          "idleSessions", "Idle named sessions",
-          "idleConversations", "Idle conversations");
+  private static final Map<String, String> IDLE_SUBJECTS =
+      Map.of("idleSessions", "idle named sessions", "idleConversations", "idle conversations");
 
   @Parameters(
       arity = "0..1",
@@ -68,11 +68,15 @@ final class ServerRetentionCommand extends ServerCommand {
             : "The retention time is set on all nodes. New data will reuse the space that it frees.");
   }
 
-  /** Describes the size and the growth in one sentence. */
+  /**
+   * Describes the size and the growth in one sentence. Less than an hour says little about a day.
+   */
   static String describeSize(JsonNode database) {
     String size = "The database holds " + DisplayFormat.bytes(database.path("sizeBytes").asLong());
-    if (!database.has("growthBytesPerDay")) {
-      return size + ". Its growth is not known yet.";
+    Instant hourAgo = Instant.now().minus(Duration.ofHours(1));
+    if (!database.has("growthBytesPerDay")
+        || Instant.parse(database.path("growthSince").asText()).isAfter(hourAgo)) {
+      return size + ". Its daily growth is not known in the first hour.";
     }
     long growth = database.path("growthBytesPerDay").asLong();
     return "%s, and has %s by %s a day since %s."
@@ -100,14 +104,35 @@ final class ServerRetentionCommand extends ServerCommand {
         "A run is deleted with its history and audit entries. Unfinished runs, usage totals and work under a legal hold stay.");
   }
 
-  private void printTimes(JsonNode retention, String verb) {
+  /** Returns one sentence for each different time. */
+  static List<String> describeTimes(JsonNode retention, String verb) {
+    Map<JsonNode, List<String>> byTime = new LinkedHashMap<>();
     for (var it : retention.path("keep").properties()) {
-      String subject = SUBJECTS.getOrDefault(it.getKey(), it.getKey());
-      String source = it.getValue().equals(retention.path("chosen")) ? "" : ", as the settings say";
-      out.println(
-          "%s %s kept %s%s."
-              .formatted(subject, verb, RetentionTimes.describe(it.getValue()), source));
+      byTime.computeIfAbsent(it.getValue(), _ -> new ArrayList<>()).add(it.getKey());
     }
+    List<String> sentences = new ArrayList<>();
+    byTime.forEach(
+        (keep, kinds) -> {
+          var statuses = kinds.stream().filter(it -> !IDLE_SUBJECTS.containsKey(it)).toList();
+          List<String> subjects = new ArrayList<>();
+          if (!statuses.isEmpty()) {
+            subjects.add("runs and model calls (" + String.join(", ", statuses) + ")");
+          }
+          kinds.stream()
+              .filter(IDLE_SUBJECTS::containsKey)
+              .map(IDLE_SUBJECTS::get)
+              .forEach(subjects::add);
+          String source = keep.equals(retention.path("chosen")) ? "" : ", as the settings say";
+          sentences.add(
+              "These %s kept %s%s: %s."
+                  .formatted(
+                      verb, RetentionTimes.describe(keep), source, String.join(", ", subjects)));
+        });
+    return sentences;
+  }
+
+  private void printTimes(JsonNode retention, String verb) {
+    describeTimes(retention, verb).forEach(out::println);
     for (var namespace : retention.path("namespaces").properties()) {
       for (var it : namespace.getValue().properties()) {
         out.println(

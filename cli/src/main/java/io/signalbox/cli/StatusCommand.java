@@ -52,6 +52,12 @@ final class StatusCommand extends ServerCommand {
             "warning",
             "Separation is off, so members of different teams can read each other's content. See the effect of turning it on with `signalbox separation teams --dry-run`.");
       }
+      if (status.path("caller").has("frozenCopy")
+          && !status.path("unsafeStates").findValuesAsText("code").contains("database_copy")) {
+        String warning =
+            "This gateway is a frozen copy and sends nothing. If it replaces its original, an operator runs `signalbox server resume`.";
+        status.put("warning", (status.path("warning").asText() + " " + warning).strip());
+      }
       // A node whose model calls continue stays ready without its database.
       for (JsonNode check : client.getOrEmpty("/health/ready").path("checks")) {
         if (check.path("name").asText().equals("database")

@@ -19,6 +19,12 @@ class ResolutionListTest {
   }
 
   @Test
+  void anOutcomeHasAnyCaseAndAResultMayBeAString() throws Exception {
+    assertThat(bind("a-1\tSucceeded\t\"Paid\"\nb-1 RETRY", call("a", "a-1"), call("b", "b-1")))
+        .containsExactly("a-1 succeeded \"Paid\"", "b-1 retry");
+  }
+
+  @Test
   void aListThatIsAppliedAgainResolvesNoLaterWrite() throws Exception {
     JsonNode next = call("a", "a-2", "a-1");
     assertThat(bind("a succeeded\na-1 succeeded\na-2 failed", next))
@@ -53,7 +59,12 @@ class ResolutionListTest {
   @Test
   void aRefusalNamesTheLineAndItsFault() {
     assertThatThrownBy(() -> bind("# checked\r\n\r\na-1,succeeded\r\n"))
-        .hasMessageContaining("Line 3 has no outcome");
+        .hasMessageContaining("Line 3 is CSV");
+    assertThatThrownBy(() -> bind("Key;Outcome;Result")).hasMessageContaining("Line 1 is CSV");
+    assertThatThrownBy(() -> bind("a-1")).hasMessageContaining("Line 1 has no outcome");
+    assertThatThrownBy(() -> bind("a-1 Paid")).hasMessageContaining("unknown outcome \"Paid\"");
+    assertThatThrownBy(() -> bind("a-1\tsucceeded\t\"{\"\"id\"\": 7}\""))
+        .hasMessageContaining("is quoted as in CSV");
     assertThatThrownBy(() -> bind("a-1 retry\nb-1 succeeded # seen"))
         .hasMessageContaining("The result in line 2 is not JSON");
   }

@@ -103,14 +103,15 @@ final class NodeSafetyCheck {
     if (!growth.unbounded()) {
       return Optional.empty();
     }
+    boolean isSmall = growth.sizeBytes() < 1_000_000_000L;
     return Optional.of(
         UnsafeState.of(
             "database_unbounded",
             String.format(
                 Locale.ROOT,
-                "The database holds %,.1f GB and grows by %,.1f MB a day. Finished runs are kept forever, so its disk will fill up.",
-                growth.sizeBytes() / 1e9,
-                growth.growthBytesPerDay().orElse(0L) / 1e6),
+                "The database holds %,.1f %s and is growing. Finished runs are kept forever, so its disk will fill up.",
+                growth.sizeBytes() / (isSmall ? 1e6 : 1e9),
+                isSmall ? "MB" : "GB"),
             "Run `signalbox server retention 90d`, or give another time. It first shows what it would delete.",
             List.of()));
   }

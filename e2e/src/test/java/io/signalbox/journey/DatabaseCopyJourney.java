@@ -68,6 +68,17 @@ class DatabaseCopyJourney {
                 "sink monitor",
                 "notification")
             .doesNotContain("At once: default: run invoice");
+        assertThat(state.path("detail").asText()).contains("After a resume", "faulted");
+        assertThat(client.get("/v1/approvals").json().findValues("predatesRestore")).hasSize(2);
+        String open = client.get("/v1/approvals").json().at("/items/0/id").asText();
+        assertThat(
+                CliSession.of(client, data.resolve("operator"))
+                    .runAsProcess("approvals", open)
+                    .expect(0))
+            .contains("may have been decided before");
+        CliSession member =
+            CliSession.of(client.keyFor("user:max", "member"), data.resolve("member"));
+        assertThat(member.runAsProcess("server", "status").expect(0)).contains("is a frozen copy");
         for (String approval :
             client
                 .get("/v1/approvals")
@@ -76,9 +87,9 @@ class DatabaseCopyJourney {
                 .valueStream()
                 .map(it -> it.path("id").asText())
                 .toList()) {
-          client
-              .post("/v1/approvals/" + approval + "/decisions", "{decision: approve}")
-              .expect(200);
+          var decided =
+              client.post("/v1/approvals/" + approval + "/decisions", "{decision: approve}");
+          assertThat(decided.expect(200).json().has("predatesRestore")).isFalse();
         }
         client.post("/v1/runs/unwanted/cancel", "{}");
         client.ended("unwanted");
@@ -117,6 +128,10 @@ class DatabaseCopyJourney {
       try (GatewayNode node = LiveGateway.start(data, original.gatewayUrl(), settings)) {
         Client client = client(node);
         assertThat(findCopyState(client)).isEmpty();
+        assertThat(client.get("/v1/approvals").json().findValues("predatesRestore")).isEmpty();
+        CliSession member =
+            CliSession.of(client.keyFor("user:max", "member"), data.resolve("member"));
+        assertThat(member.run("server", "status").expect(0)).doesNotContain("frozen copy");
         approve(client, "invoice");
         client.completed("invoice");
         assertThat(outside.received("/pay"))
@@ -171,6 +186,10 @@ class DatabaseCopyJourney {
               it -> it == 200);
           assertThat(outside.received(MODEL_PATH)).as("the refused calls stay unsent").hasSize(2);
           other.completed("accepted");
+          other.start("pays", "id: newer");
+          String newer = "/v1/approvals/" + other.approvalOf("newer");
+          assertThat(other.get(newer).expect(200).json().has("predatesRestore")).isFalse();
+          other.post("/v1/runs/newer/cancel", "{}");
           publish(other, "second");
           // Two orders, the overdue firing, and the runs of an emitted and of a gathered event.
           JsonNode waiting = awaitUnresolved(other, 5);

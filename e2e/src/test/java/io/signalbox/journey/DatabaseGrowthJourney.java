@@ -71,7 +71,7 @@ class DatabaseGrowthJourney {
     String status = cli.run("server", "status").expect(0);
     assertThat(status).containsPattern("holds [\\d.]+ MB, and has grown by [\\d.]+ MB a day");
     String remedy = findState().orElseThrow().path("remedy").asText();
-    assertThat(status).contains(remedy);
+    assertThat(status).contains(remedy).containsPattern("holds [\\d.]+ MB and is growing");
     Eventually.get(
         "the gauges",
         () -> admin.get("/metrics").response().body(),
@@ -79,7 +79,7 @@ class DatabaseGrowthJourney {
 
     String command = remedy.split("`", -1)[1].replace("signalbox ", "") + " --yes";
     assertThat(cli.run((Object[]) command.split(" ", -1)).expect(0))
-        .contains("Completed runs and model calls will be kept for 90 days.");
+        .containsOnlyOnce("will be kept for 90 days: runs and model calls");
     assertThat(findState()).isEmpty();
     JsonNode times = admin.get(DATABASE).json().at("/retention/keep");
     assertThat(times.path("cancelled").asText()).isEqualTo("P90D");

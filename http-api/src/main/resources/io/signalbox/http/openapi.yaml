@@ -6475,6 +6475,7 @@ components:
         relatedActions: {type: array, description: "In the response to a GET of one held call, up to 20 visible earlier actions of its tool that took effect or still may, with the same identity, or within 30 days the same conversation or end user.", items: {$ref: "#/components/schemas/Action"}}
         hiddenRelatedActions: {type: object, description: "For an approver, the number of related actions that it may not see, by state. The 200 closest related actions are counted.", additionalProperties: {type: integer}}
         relatedActionsUnavailable: {type: boolean, description: True if the related actions could not be read.}
+        predatesRestore: {type: boolean, description: "Present on an open request that is older than the frozen or resumed copy of the database. It may have been decided in the original."}
         requesterKeyRevokedAt: {type: string, format: date-time, description: "In an approver's GET of one open request, when an API key was revoked that the requester had at the start of the run."}
         myVote:
           type: object

@@ -155,8 +155,15 @@ public record RestEndpoints(
             new RunMigrationRoutes(modules, modelRuns, clock).endpoints(),
             new EventRoutes(modules, clock).endpoints(),
             new ActionRoutes(modules, sharedServices.actions()).endpoints(),
-            new ApprovalRoutes(modules, decisions, sharedServices.actions(), clock).endpoints(),
-            new ApprovalLinkRoutes(modules, decisions, modelContent, sharedServices.actions())
+            new ApprovalRoutes(
+                    modules, decisions, sharedServices.actions(), CopyFreeze.of(system), clock)
+                .endpoints(),
+            new ApprovalLinkRoutes(
+                    modules,
+                    decisions,
+                    modelContent,
+                    sharedServices.actions(),
+                    CopyFreeze.of(system))
                 .endpoints(),
             new ToolRoutes(modules, taskRunner).endpoints(),
             new AgentRoutes(modules, sessions, starter.sessions(), taskRunner, chats).endpoints(),

@@ -28,6 +28,10 @@ import java.util.stream.Stream;
  * character in it is invisible, so an approver reads exactly what would be executed.
  */
 public final class ApprovalText {
+  /** The warning on an open request that is older than a restore of the database. */
+  public static final String RESTORE_WARNING =
+      "This request may have been decided before. The database was restored, and later decisions were lost. Ask the other approvers before you decide.";
+
   /** Control and format characters, unusual spaces, variation selectors and blank fillers. */
   private static final Pattern INVISIBLE =
       Pattern.compile(

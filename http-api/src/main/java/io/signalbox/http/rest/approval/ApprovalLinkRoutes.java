@@ -24,6 +24,7 @@ import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.approval.ItemAnswer;
 import io.signalbox.protocol.approval.UserRequest;
 import io.signalbox.protocol.audit.AuditNote;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.notify.ApprovalLinkService.Reply;
 import io.signalbox.protocol.run.ApprovalText;
@@ -46,7 +47,8 @@ public record ApprovalLinkRoutes(
     ModuleClients modules,
     ApprovalDecisionService decisions,
     ModelContentInliner modelContent,
-    ActionLog actions) {
+    ActionLog actions,
+    CopyFreeze copyFreeze) {
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
@@ -80,7 +82,7 @@ public record ApprovalLinkRoutes(
         join(decisions.findTeamOfChannel(link.tenant(), link.channel())).isPresent()
             ? Optional.empty()
             : new RelatedActionReader(modules, actions).readForLink(reader, view);
-    ObjectNode approval = (ObjectNode) ApprovalRoutes.toJson(view, reader).deepCopy();
+    ObjectNode approval = (ObjectNode) ApprovalRoutes.toJson(view, reader, copyFreeze).deepCopy();
     ApprovalRoutes.addKeyRevocation(modules, link.tenant(), view, approval);
     if (view.tool().isPresent()) {
       // Every reader of a channel can open its links, so they show less than the console does.
@@ -95,8 +97,15 @@ public record ApprovalLinkRoutes(
           it -> addRelated(approval, it), () -> approval.put("relatedActionsUnavailable", true));
     }
     JsonNode content = Json.object().put("recipient", link.principal()).set("approval", approval);
+    String warning =
+        approval.has(ApprovalRoutes.PREDATES_RESTORE_FIELD)
+            ? "<p class=\"no\">" + ApprovalText.RESTORE_WARNING + "</p>"
+            : "";
     return ApprovalLinkPage.open(
-        call.request(), view.title(), content, ApprovalLinkPage.summary(view, link, related));
+        call.request(),
+        view.title(),
+        content,
+        warning + ApprovalLinkPage.summary(view, link, related));
   }
 
   private static void addRelated(ObjectNode approval, RelatedActionReader.Related related) {

@@ -30,6 +30,7 @@ import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.approval.ItemAnswer;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.approval.UserRequest;
+import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.paging.ListRequest;
 import io.signalbox.protocol.run.ApprovalText;
@@ -54,10 +55,13 @@ public record ApprovalRoutes(
     ModuleClients modules,
     ApprovalDecisionService decisions,
     ActionLog actions,
+    CopyFreeze copyFreeze,
     InstantSource clock) {
   private static final List<String> STATUSES =
       List.of("open", "approved", "rejected", "expired", "withdrawn");
   static final List<String> DECISIONS = List.of("approve", "reject");
+
+  static final String PREDATES_RESTORE_FIELD = "predatesRestore";
 
   private static final int MAX_REASON_LENGTH = 2000;
   private static final int MAX_SEARCH_LENGTH = 200;
@@ -153,8 +157,8 @@ public record ApprovalRoutes(
   }
 
   /** Another person's request is listed without its content, unless it asks the caller. */
-  private static ObjectNode toListItem(ApiCall call, ApprovalView approval, Owner owner) {
-    ObjectNode item = (ObjectNode) toJson(approval, call.caller());
+  private ObjectNode toListItem(ApiCall call, ApprovalView approval, Owner owner) {
+    ObjectNode item = (ObjectNode) toJson(approval, call.caller(), copyFreeze);
     if (approval.asks(call.caller())) {
       call.noteReading(owner, "excerpts", call.endpoint().pattern());
     } else if (call.visibility().auditsReadingOf(owner)) {
@@ -168,7 +172,7 @@ public record ApprovalRoutes(
 
   private ApiResponse get(ApiCall call) {
     ApprovalView approval = findVisible(call);
-    ObjectNode json = (ObjectNode) toJson(approval, call.caller());
+    ObjectNode json = (ObjectNode) toJson(approval, call.caller(), copyFreeze);
     if (isApprover(approval, call.caller())) {
       addKeyRevocation(modules, call.tenant(), approval, json);
     }
@@ -362,8 +366,8 @@ public record ApprovalRoutes(
             replyTo -> new RunCommand.Handle(id, handling, call.caller(), to, reason, replyTo)));
   }
 
-  private static ApiResponse show(ApiCall call, ApprovalView approval) {
-    return ApiResponse.ok(toJson(approval, call.caller()));
+  private ApiResponse show(ApiCall call, ApprovalView approval) {
+    return ApiResponse.ok(toJson(approval, call.caller(), copyFreeze));
   }
 
   static String truncate(String reason) {
@@ -379,8 +383,12 @@ public record ApprovalRoutes(
    * its approvers until it is approved. The user's request and the end user are shown to them, and
    * to those who may read the run.
    */
-  static JsonNode toJson(ApprovalView approval, Principal reader) {
+  static JsonNode toJson(ApprovalView approval, Principal reader, CopyFreeze copyFreeze) {
     ObjectNode json = (ObjectNode) Json.tree(approval);
+    if (approval.status().equals("open")
+        && copyFreeze.restoredAt().filter(approval.requestedAt()::isBefore).isPresent()) {
+      json.put(PREDATES_RESTORE_FIELD, true);
+    }
     if (approval.concernsLocalCall()) {
       json.put(ApprovalView.LOCAL_FIELD, true);
     }

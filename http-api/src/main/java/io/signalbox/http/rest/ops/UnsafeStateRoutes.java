@@ -45,6 +45,9 @@ public record UnsafeStateRoutes(
   private static final Logger log = LoggerFactory.getLogger(UnsafeStateRoutes.class);
   private static final int PAGE_SIZE = 200;
   private static final int MAX_ARGUMENTS_LENGTH = 200;
+  private static final String HELD = " (held while frozen)";
+  private static final String FAULTED_RUNS =
+      " The same applies if you retry a run that faulted before the restore.";
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
@@ -115,7 +118,8 @@ public record UnsafeStateRoutes(
     return Optional.of(
             UnsafeState.of(
                 "restored_work",
-                "This database was restored, and new work runs normally. The original may have made the next writes of earlier runs, so those writes get unknown outcomes.",
+                "This database was restored, and new work runs normally. The original may have made the next writes of earlier runs, so those writes get unknown outcomes."
+                    + FAULTED_RUNS,
                 "In each tenant, list the writes with `signalbox runs unresolved`, look them up in the other systems, and report their outcomes with `signalbox runs resolve --from FILE`. Repeat this as the runs reach further writes.",
                 items))
         .filter(_ -> !items.isEmpty());
@@ -132,21 +136,23 @@ public record UnsafeStateRoutes(
         if (steps.isEmpty()) {
           later.add("Later: " + run.name() + ", " + run.status());
         } else {
-          items.add("At once: " + run.name() + " " + String.join(", and ", steps));
+          items.add("At once: " + run.name() + " " + String.join(", and ", steps) + HELD);
         }
       } catch (RuntimeException e) {
         log.warn("Could not find what a release would make run {} do.", run.id(), e);
         items.add("Perhaps at once: " + run.name() + ", which could not be read");
       }
     }
-    work.due().forEach(it -> items.add("At once: " + it));
+    work.due().forEach(it -> items.add("At once: " + it + HELD));
     work.schedules().forEach(it -> items.add("When due: " + it));
     items.addAll(later);
     String detail =
         copy.describe()
+            + " After a resume, the writes of earlier runs get unknown outcomes instead of being sent."
+            + FAULTED_RUNS
             + (items.isEmpty()
                 ? ""
-                : " The list says when a release would send each item. Those marked \"Later\" go on waiting.");
+                : " All work below is held. Each label says when the item continues after the freeze.");
     return new UnsafeState("database_copy", detail, CopyFreeze.REMEDY, items, work.omitted());
   }
 
