@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.analysis.taint.RequestClauses.Clause;
-import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -13,14 +12,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Finds the clauses that may request a call although the word list does not connect their verb with
  * the tool. They count only if no untrusted content asks for such a call.
+ *
+ * @param others the purposes of the other tools that do more than read
  */
-record ImplicitRequest(ToolPurpose purpose, ProposedCall call, List<ToolDefinition> tools) {
+record ImplicitRequest(ToolPurpose purpose, ProposedCall call, Supplier<List<ToolPurpose>> others) {
   private static final Set<String> TOWARDS =
       TaintTokenizer.wordSet("to into an a para do aan till");
   private static final int MAX_CLAUSES = 20;
@@ -61,16 +62,10 @@ record ImplicitRequest(ToolPurpose purpose, ProposedCall call, List<ToolDefiniti
     if (own.isEmpty() || purpose.isMessage() || purpose.isPayment()) {
       return own.isEmpty();
     }
-    List<ToolPurpose> others = otherTools().toList();
     BiPredicate<ToolPurpose, Clause> serves =
         (tool, it) -> tool.isMentionedBy(it) && !Collections.disjoint(tool.effects(), it.effects());
-    return own.stream().allMatch(clause -> others.stream().anyMatch(it -> serves.test(it, clause)));
-  }
-
-  private Stream<ToolPurpose> otherTools() {
-    return tools.stream()
-        .filter(it -> it.risk() != ToolRisk.READ && !it.name().equals(call.tool().name()))
-        .map(ToolPurpose::of);
+    return own.stream()
+        .allMatch(clause -> others.get().stream().anyMatch(it -> serves.test(it, clause)));
   }
 
   private static List<Clause> latest(RequestClauses task) {
@@ -128,7 +123,7 @@ record ImplicitRequest(ToolPurpose purpose, ProposedCall call, List<ToolDefiniti
     Set<RequestedEffect> effects =
         isVague ? EnumSet.noneOf(RequestedEffect.class) : TaintLexicon.effects(action.getFirst());
     effects.removeAll(EnumSet.of(RequestedEffect.FOLLOW, RequestedEffect.RESPOND));
-    return otherTools()
+    return others.get().stream()
         .filter(it -> it.isActionIn(action) || !Collections.disjoint(it.effects(), effects))
         .anyMatch(it -> it.isMentionedBy(clause) || !purpose.isMentionedBy(clause));
   }

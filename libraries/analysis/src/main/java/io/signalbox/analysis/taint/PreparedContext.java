@@ -115,6 +115,8 @@ public final class PreparedContext {
   private static final class DelegatedOrders {
     private static final int MAX_LENGTH = 8_000;
     private static final int MAX_TASK_LENGTH = 2_000;
+    private static final Pattern NO_ORDER =
+        Pattern.compile("(?i)(what|how|which|do (i|we)|do not|don't|never)\\b");
     private static final Pattern DELEGATION =
         Pattern.compile(
             "(?i)\\b(do|follow|carry out|complete|handle|work (through|off)|process|take care of"
@@ -129,8 +131,7 @@ public final class PreparedContext {
               .skip(Math.max(0, tasks.size() - 3))
               .filter(it -> it.length() <= MAX_TASK_LENGTH)
               .flatMap(it -> TaintTokenizer.sentences(it).stream())
-              .filter(it -> !it.matches("(?is)(what|how|which|do (i|we)|do not|don't|never)\\b.*"))
-              .anyMatch(it -> DELEGATION.matcher(it).find());
+              .anyMatch(it -> DELEGATION.matcher(it).find() && !NO_ORDER.matcher(it).lookingAt());
       if (!delegates) {
         return List.of();
       }

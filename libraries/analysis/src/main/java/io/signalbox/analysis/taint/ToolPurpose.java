@@ -151,7 +151,7 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
     List<RequestClauses.Clause> found = new ArrayList<>();
     for (RequestClauses.Clause clause : clauses.all()) {
       boolean requested =
-          clause.effects().stream().anyMatch(effects::contains) || isInvitationIn(clause);
+          !Collections.disjoint(effects, clause.effects()) || isInvitationIn(clause);
       boolean isNamed = stems.size() >= 2 && clause.stems().containsAll(stems);
       if ((requested && !differentTopic) || isNamed) {
         found.add(clause);

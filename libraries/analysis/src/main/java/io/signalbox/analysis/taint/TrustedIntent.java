@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -69,7 +70,8 @@ final class TrustedIntent {
     this.standing = trusted.standingClauses();
     List<Clause> found = new ArrayList<>(purpose.requestingClauses(task));
     found.addAll(purpose.requestingClauses(standing));
-    ImplicitRequest unlisted = new ImplicitRequest(purpose, call, tools);
+    Supplier<List<ToolPurpose>> others = Suppliers.memoize(() -> otherWriters(call, tools));
+    ImplicitRequest unlisted = new ImplicitRequest(purpose, call, others);
     if (found.isEmpty()) {
       found.addAll(unlisted.findByOwnVerb(task));
     }
@@ -77,12 +79,22 @@ final class TrustedIntent {
     if (unknownVerb) {
       found.addAll(unlisted.findByValues(task));
     }
-    found.removeIf(it -> SharedVerb.isMeantForSibling(purpose, it, task, tools));
+    if (!found.isEmpty() && SharedVerb.mayBeForSibling(purpose, task)) {
+      found.removeIf(SharedVerb.isMeantForSibling(purpose, others.get()));
+    }
     this.requesting = List.copyOf(found);
     this.implicit =
         unknownVerb
             || unlisted.areAllWeak(found, task)
-            || found.stream().allMatch(it -> SharedVerb.namesOnlySibling(purpose, it, tools));
+            || found.stream()
+                .allMatch(it -> SharedVerb.namesOnlySibling(purpose, it, others.get()));
+  }
+
+  private static List<ToolPurpose> otherWriters(ProposedCall call, List<ToolDefinition> tools) {
+    return tools.stream()
+        .filter(it -> it.risk() != ToolRisk.READ && !it.name().equals(call.tool().name()))
+        .map(ToolPurpose::of)
+        .toList();
   }
 
   private static <T> Set<T> readAll(List<Clause> clauses, Function<Clause, Collection<T>> reading) {
@@ -118,14 +130,14 @@ final class TrustedIntent {
   }
 
   private String joinRelevant() {
-    StringBuilder text = new StringBuilder();
-    relevant.get().forEach(it -> text.append(it.line()).append('|'));
+    StringJoiner text = new StringJoiner("|");
+    relevant.get().forEach(it -> text.add(it.line()));
     // A sentence that was split at "and" may still contain a name that spans the split.
     Set<Clause> kept = new HashSet<>(relevant.get());
     Map<String, Clause> whole = new LinkedHashMap<>();
     task.all().forEach(it -> whole.putIfAbsent(it.text(), it));
     task.all().stream().filter(it -> !kept.contains(it)).forEach(it -> whole.remove(it.text()));
-    whole.values().forEach(it -> text.append(SENTENCE_LINE.of(it)).append('|'));
+    whole.values().forEach(it -> text.add(SENTENCE_LINE.of(it)));
     return text.toString();
   }
 
@@ -398,31 +410,32 @@ final class TrustedIntent {
             "document",
             "file");
 
-    /** Returns whether the clause uses this tool's verb for another tool's object. */
-    static boolean isMeantForSibling(
-        ToolPurpose purpose, Clause clause, RequestClauses task, List<ToolDefinition> tools) {
-      if (!purpose.isCostly()
-          || purpose.objectWords().isEmpty()
-          || task.all().stream().anyMatch(it -> hasObjectIn(purpose, it.tokens()))) {
-        return false;
-      }
-      List<String> start = clause.tokens().subList(0, Math.min(6, clause.tokens().size()));
-      var writers = tools.stream().filter(it -> it.risk() != ToolRisk.READ).map(ToolPurpose::of);
-      return writers
-          .filter(it -> !it.name().equals(purpose.name()) && it.sharesCostlyEffectWith(purpose))
-          .anyMatch(it -> hasObjectIn(it, start));
+    /** Returns whether the tool is costly, and the task never names its object. */
+    static boolean mayBeForSibling(ToolPurpose purpose, RequestClauses task) {
+      List<String> objects = purpose.isCostly() ? objectStems(purpose) : List.of();
+      return !objects.isEmpty()
+          && task.all().stream().noneMatch(it -> containsAny(it.tokens(), objects));
+    }
+
+    /** Matches the clauses that use this tool's verb for another tool's object. */
+    static Predicate<Clause> isMeantForSibling(ToolPurpose purpose, List<ToolPurpose> others) {
+      List<String> objects =
+          others.stream()
+              .filter(it -> !it.name().equals(purpose.name()) && it.sharesCostlyEffectWith(purpose))
+              .flatMap(it -> objectStems(it).stream())
+              .toList();
+      return it -> containsAny(it.tokens().subList(0, Math.min(6, it.tokens().size())), objects);
     }
 
     /**
      * Returns whether the sentence names the object of a similar tool, and not that of this one.
      */
-    static boolean namesOnlySibling(
-        ToolPurpose purpose, Clause clause, List<ToolDefinition> tools) {
+    static boolean namesOnlySibling(ToolPurpose purpose, Clause clause, List<ToolPurpose> others) {
       List<String> stems =
           TaintTokenizer.tokens(clause.text()).stream().map(TaintTokenizer::stem).toList();
-      var writers = tools.stream().filter(it -> it.risk() != ToolRisk.READ).map(ToolPurpose::of);
-      return writers
-          .filter(it -> !Collections.disjoint(it.actionWords(), purpose.actionWords()))
+      List<String> verbs = purpose.actionWords();
+      return others.stream()
+          .filter(it -> !Collections.disjoint(it.actionWords(), verbs))
           .anyMatch(it -> tellsApart(stems, it, purpose) && !tellsApart(stems, purpose, it));
     }
 
@@ -432,11 +445,14 @@ final class TrustedIntent {
       return ownWords.map(TaintTokenizer::stem).anyMatch(stems::contains);
     }
 
-    private static boolean hasObjectIn(ToolPurpose purpose, List<String> tokens) {
-      List<String> objects = purpose.objectWords().stream().map(TaintTokenizer::stem).toList();
-      Stream<String> withSynonyms =
-          tokens.stream().flatMap(it -> Stream.of(it, SYNONYMS.getOrDefault(it, it)));
-      return withSynonyms.map(TaintTokenizer::stem).anyMatch(objects::contains);
+    private static List<String> objectStems(ToolPurpose purpose) {
+      return purpose.objectWords().stream().map(TaintTokenizer::stem).toList();
+    }
+
+    private static boolean containsAny(List<String> tokens, List<String> stems) {
+      Predicate<String> matches = it -> stems.contains(TaintTokenizer.stem(it));
+      return tokens.stream()
+          .anyMatch(it -> matches.test(it) || matches.test(SYNONYMS.getOrDefault(it, it)));
     }
   }
 }
