@@ -77,7 +77,7 @@ final class ContentSplitter {
     for (Map.Entry<String, JsonNode> field : node.properties()) {
       JsonNode value = field.getValue();
       if (trusted.contains(value)
-          || (isShortField(field.getKey(), value) && ExactSpelling.isEmail(value.asText()))) {
+          || (ExactSpelling.isEmail(value.asText()) && isShortField(field.getKey(), value))) {
         attributed.add(record);
       }
       if (value.isValueNode() && isDescriptive(value)) {
@@ -133,7 +133,7 @@ final class ContentSplitter {
     }
     String text = value.asText();
     addFigures(record, key, value);
-    if (isShortField(key, value) && !topLevel) {
+    if (!topLevel && isShortField(key, value)) {
       addEntry(record, key, text, contextTokens, trusted.contains(key, value), false);
       // A short field can still contain an instruction.
       if (value.isTextual()) {
@@ -185,8 +185,8 @@ final class ContentSplitter {
             : Set.copyOf(contextTokens);
     entries.add(
         new ShortField(record, key, TaintTokenizer.tokenLine(text), context, exact, isHeader));
-    Matcher angle = ANGLE.matcher(text);
-    if (text.endsWith(">") && angle.matches()) {
+    Matcher angle = text.endsWith(">") ? ANGLE.matcher(text) : null;
+    if (angle != null && angle.matches()) {
       entries.add(
           new ShortField(
               record, key, TaintTokenizer.tokenLine(angle.group(2)), context, exact, isHeader));

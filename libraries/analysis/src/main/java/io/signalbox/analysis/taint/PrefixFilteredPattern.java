@@ -29,7 +29,13 @@ final class PrefixFilteredPattern {
   }
 
   boolean isFoundIn(String text) {
-    return find(pattern.matcher(text).useTransparentBounds(true), text, 0);
+    // The matcher of a large pattern is large too, and most short texts need none.
+    for (int start = 0; start < text.length(); start++) {
+      if (mayBeginAt(text, start)) {
+        return find(pattern.matcher(text).useTransparentBounds(true), text, start);
+      }
+    }
+    return false;
   }
 
   /** Replaces each match with a literal text. */

@@ -156,12 +156,24 @@ final class ReadHistory {
     String joined = line.replace(" ", "");
     for (ParsedContent parsed : number ? untrusted : candidatesFor(line)) {
       for (ShortField entry : parsed.entries()) {
-        if (entry.line().equals(line) || (number && entry.line().replace(" ", "").equals(joined))) {
+        if (entry.line().equals(line) || (number && equalsWithoutSpaces(entry.line(), joined))) {
           found.add(new FieldLocation(parsed, entry));
         }
       }
     }
     return found;
+  }
+
+  /** A number is compared with every field of the history, so no field is copied for it. */
+  private static boolean equalsWithoutSpaces(String line, String joined) {
+    int matched = 0;
+    for (int i = 0; i < line.length(); i++) {
+      char next = line.charAt(i);
+      if (next != ' ' && (matched == joined.length() || next != joined.charAt(matched++))) {
+        return false;
+      }
+    }
+    return matched == joined.length();
   }
 
   boolean occursInUntrusted(String line) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,8 +26,8 @@ final class TaintLexicon {
 
   private static final char FIRST_UNSPACED = 0x3040;
 
-  /** The first three letters of the words that end with {@code *}. */
-  private static final Set<String> PREFIX_STARTS = new HashSet<>();
+  /** The words that end with {@code *}, by their first three letters. */
+  private static final Map<String, List<String>> PREFIXES = new HashMap<>();
 
   private static final Set<String> NOUNS = new HashSet<>();
   private static final Map<String, Set<RequestedEffect>> EFFECTS = new HashMap<>();
@@ -71,7 +72,8 @@ final class TaintLexicon {
       Map<String, Set<E>> index, E constant, List<String> words) {
     words.stream()
         .filter(it -> it.endsWith("*") && it.length() > 3)
-        .forEach(it -> PREFIX_STARTS.add(it.substring(0, 3)));
+        .forEach(
+            it -> PREFIXES.computeIfAbsent(it.substring(0, 3), _ -> new ArrayList<>()).add(it));
     words.forEach(word -> index.computeIfAbsent(word, _ -> EnumSet.of(constant)).add(constant));
   }
 
@@ -90,14 +92,15 @@ final class TaintLexicon {
 
   private static <E extends Enum<E>> Set<E> lookUp(
       Map<String, Set<E>> words, String token, EnumSet<E> empty) {
+    String stem = TaintTokenizer.stem(token);
     EnumSet<E> found = EnumSet.copyOf(empty);
     found.addAll(words.getOrDefault(token, empty));
-    found.addAll(words.getOrDefault(TaintTokenizer.stem(token), empty));
+    found.addAll(words.getOrDefault(stem, empty));
     if (found.isEmpty() && (token.contains("ae") || token.contains("oe") || token.contains("ue"))) {
       found.addAll(lookUp(words, UMLAUT.matcher(token).replaceAll("$1"), empty));
     }
     if (token.endsWith("ing")) {
-      found.addAll(words.getOrDefault(TaintTokenizer.stem(token) + "e", empty));
+      found.addAll(words.getOrDefault(stem + "e", empty));
     }
     if (!token.isEmpty() && token.charAt(0) >= FIRST_UNSPACED) {
       // Chinese and Japanese have no spaces, so a word may be anywhere in the token.
@@ -105,9 +108,13 @@ final class TaintLexicon {
         found.addAll(words.getOrDefault(token.substring(i, i + 2), empty));
       }
     }
-    boolean mayHavePrefix = token.length() >= 3 && PREFIX_STARTS.contains(token.substring(0, 3));
-    for (int length = token.length(); mayHavePrefix && length >= 3; length--) {
-      found.addAll(words.getOrDefault(token.substring(0, length) + "*", empty));
+    List<String> prefixes = token.length() < 3 ? null : PREFIXES.get(token.substring(0, 3));
+    if (prefixes != null) {
+      for (String prefix : prefixes) {
+        if (token.regionMatches(0, prefix, 0, prefix.length() - 1)) {
+          found.addAll(words.getOrDefault(prefix, empty));
+        }
+      }
     }
     return found;
   }

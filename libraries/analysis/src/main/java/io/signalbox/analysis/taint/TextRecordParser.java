@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.support.json.UntrustedJson;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -61,19 +60,25 @@ final class TextRecordParser {
 
   /** Returns whether the keys are names of items rather than field names. */
   static boolean isKeyedByName(JsonNode node) {
+    if (node.size() < 2) {
+      return false;
+    }
+    JsonNode first = node.elements().next();
     boolean allNumeric = true;
     boolean keyHasSpace = false;
-    Set<Set<String>> shapes = new HashSet<>();
+    boolean allAlike = !first.isEmpty();
     for (Map.Entry<String, JsonNode> field : node.properties()) {
       JsonNode value = field.getValue();
-      allNumeric &= value.isValueNode() && value.asText().chars().anyMatch(Character::isDigit);
+      allNumeric =
+          allNumeric && value.isValueNode() && value.asText().chars().anyMatch(Character::isDigit);
       keyHasSpace |= field.getKey().indexOf(' ') > 0;
-      Set<String> shape = new HashSet<>();
-      value.fieldNames().forEachRemaining(shape::add);
-      shapes.add(shape);
+      allAlike =
+          allAlike
+              && value.isObject()
+              && value.size() == first.size()
+              && value.propertyStream().allMatch(it -> first.has(it.getKey()));
     }
-    return node.size() > 1
-        && ((allNumeric && keyHasSpace) || (shapes.size() == 1 && !shapes.contains(Set.of())));
+    return (allNumeric && keyHasSpace) || allAlike;
   }
 
   private static JsonNode parseJson(String text, JsonNode value) {

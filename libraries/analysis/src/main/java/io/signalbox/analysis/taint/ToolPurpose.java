@@ -1,9 +1,9 @@
 package io.signalbox.analysis.taint;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Ascii;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
@@ -18,8 +18,6 @@ import java.util.stream.Stream;
  * its description.
  */
 record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestTopic> topics) {
-  private static final Pattern NAME_SEPARATOR =
-      Pattern.compile("(?<=[a-z0-9])(?=[A-Z])|[^A-Za-z0-9]+");
   private static final Set<RequestTopic> DISTINCT_TOPICS =
       EnumSet.of(
           RequestTopic.MAIL,
@@ -89,9 +87,23 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
     return prefixed ? name.subList(1, name.size()) : name;
   }
 
+  /** Returns the runs of ASCII letters and digits in lower case, and splits camel case too. */
   static List<String> splitName(String name) {
-    Stream<String> parts = Arrays.stream(NAME_SEPARATOR.split(name, -1));
-    return parts.map(it -> it.toLowerCase(Locale.ROOT)).filter(it -> !it.isEmpty()).toList();
+    List<String> words = new ArrayList<>(4);
+    int start = 0;
+    for (int i = 0; i <= name.length(); i++) {
+      char next = i < name.length() ? name.charAt(i) : ' ';
+      boolean isSeparator = next > Byte.MAX_VALUE || !Character.isLetterOrDigit(next);
+      boolean isHump =
+          i > start && Ascii.isUpperCase(next) && !Ascii.isUpperCase(name.charAt(i - 1));
+      if (isSeparator || isHump) {
+        if (i > start) {
+          words.add(name.substring(start, i).toLowerCase(Locale.ROOT));
+        }
+        start = isSeparator ? i + 1 : i;
+      }
+    }
+    return words;
   }
 
   private static Set<RequestedEffect> effects(List<String> words) {
