@@ -46,8 +46,7 @@ public final class LoggedCallHistory {
   public static List<RunEventBatch> of(LoggedCall call) {
     RunEventBatch first = started(call.start());
     return call.end()
-        .map(
-            end -> List.of(first, ended(keyOf(call.start()), RunState.UNSTARTED.after(first), end)))
+        .map(end -> List.of(first, ended(keyOf(call.start()), first, end)))
         .orElse(List.of(first));
   }
 
@@ -115,14 +114,15 @@ public final class LoggedCallHistory {
     return end.outcome() instanceof Outcome.Succeeded ? RunStatus.COMPLETED : RunStatus.FAULTED;
   }
 
-  private static RunEventBatch ended(String key, RunState state, CallEnd end) {
+  private static RunEventBatch ended(String key, RunEventBatch first, CallEnd end) {
     List<RunEvent> events = new ArrayList<>(end.decisions());
     events.addAll(
         end.cancelled()
             .map(it -> cancellation(key, it))
-            .orElseGet(() -> settlement(key, state, end.outcome())));
-    return new RunEventBatch(
-        state.nextSeq(), end.at(), "", events, statusAfter(end), Optional.empty());
+            .orElseGet(() -> settlement(key, first, end.outcome())));
+    long nextSeq =
+        first.firstSeq() + first.facts().stream().mapToInt(RunEvent::sequenceCount).sum();
+    return new RunEventBatch(nextSeq, end.at(), "", events, statusAfter(end), Optional.empty());
   }
 
   private static List<RunEvent> cancellation(String key, RunEvent.RunCancelled cancelled) {
@@ -133,7 +133,7 @@ public final class LoggedCallHistory {
         cancelled);
   }
 
-  private static List<RunEvent> settlement(String key, RunState state, Outcome outcome) {
+  private static List<RunEvent> settlement(String key, RunEventBatch first, Outcome outcome) {
     RunEvent settled =
         new RunEvent.CallSettled(EXECUTION, TASK, key, outcome, CallKind.MODEL.text());
     return switch (outcome) {
@@ -149,7 +149,8 @@ public final class LoggedCallHistory {
                   Optional.empty()),
               new RunEvent.RunCompleted(ok.result()));
       case Outcome.Failed failure ->
-          fault(settled, WorkflowErrors.of(state.get(EXECUTION), failure));
+          fault(
+              settled, WorkflowErrors.of(RunState.UNSTARTED.after(first).get(EXECUTION), failure));
       case Outcome.Unknown unknown ->
           fault(
               settled,
