@@ -89,7 +89,8 @@ public final class RequestBodyReader {
       return CompletableFuture.failedStage(ProblemException.tooLarge(limit));
     }
     if (request.entity() instanceof HttpEntity.Strict strict) {
-      return CompletableFuture.completedStage(strict.getData());
+      // The data is a slice of the network's buffer, which each reader would otherwise copy.
+      return CompletableFuture.completedStage(strict.getData().compact());
     }
     // An oversized body is drained for a while, because a client that is cut off would not see the
     // response.
