@@ -59,14 +59,13 @@ final class DslSchemaValidator {
           List.of(
               "do", "for", "fork", "try", "set", "switch", "raise", "wait", "emit", "listen",
               "run")) {
-        taskSchemas.put(
-            kind, registry.getSchema(SchemaLocation.of(ID + "#/$defs/" + kind + "Task")));
+        taskSchemas.put(kind, part(workflowSchema, "/$defs/" + kind + "Task"));
       }
       JsonNode calls = workflowSchema.getSchemaNode().at("/$defs/callTask/oneOf");
       for (int i = 0; i < calls.size(); i++) {
         taskSchemas.put(
             calls.path(i).path("title").asText(),
-            registry.getSchema(SchemaLocation.of(ID + "#/$defs/callTask/oneOf/" + i)));
+            part(workflowSchema, "/$defs/callTask/oneOf/" + i));
       }
       return new DslSchemaValidator(workflowSchema, taskSchemas);
     } catch (IOException e) {
@@ -74,6 +73,13 @@ final class DslSchemaValidator {
     } catch (DefinitionSourceParser.UnreadableSourceException e) {
       throw new IllegalStateException("The workflow library's schema could not be parsed.", e);
     }
+  }
+
+  /** The registry would parse and keep the whole document again for each part. */
+  private static Schema part(Schema document, String pointer) {
+    Schema part = document.getSubSchema(SchemaLocation.Fragment.of(pointer));
+    part.initializeValidators();
+    return part;
   }
 
   /**
