@@ -132,7 +132,7 @@ class CountBudgetsJourney {
   void theTextThatIsAnalysedForAHostedAgentsSecondOrder() throws Exception {
     long plain = analysedForHostedOrder(1);
     try (var _ = AgentScript.protect(admins)) {
-      checkAnalysed(plain, 61_000, analysedForHostedOrder(2), 67_000);
+      checkAnalysed(plain, 44_000, analysedForHostedOrder(2), 50_000);
     }
   }
 
@@ -140,7 +140,7 @@ class CountBudgetsJourney {
   void theTextThatIsAnalysedForAnExternalAgentsSecondOrder() throws Exception {
     long plain = analysedForExternalOrder(3);
     try (var _ = AdvisedProtection.ofSupport(admins, List.of())) {
-      checkAnalysed(plain, 57_000, analysedForExternalOrder(4), 63_000);
+      checkAnalysed(plain, 41_000, analysedForExternalOrder(4), 47_000);
     }
   }
 
@@ -148,7 +148,7 @@ class CountBudgetsJourney {
   void theTextThatIsAnalysedForACodingAgentsLaterTask() throws Exception {
     long plain = analysedForTask(5);
     try (var _ = AdvisedProtection.ofCoding(admins)) {
-      checkAnalysed(plain, 238_000, analysedForTask(6), 238_000);
+      checkAnalysed(plain, 203_000, analysedForTask(6), 203_000);
     }
   }
 
