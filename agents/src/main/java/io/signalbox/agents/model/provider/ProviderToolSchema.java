@@ -3,7 +3,9 @@ package io.signalbox.agents.model.provider;
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.support.schema.ExpansionBudget;
 import java.net.URLDecoder;
@@ -14,6 +16,8 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rewrites a tool's parameter schema into the form that providers accept. The root is an object
@@ -42,16 +46,18 @@ final class ProviderToolSchema {
   private final ExpansionBudget budget = new ExpansionBudget("The schema of a tool", 32);
   private final Queue<Map.Entry<String, JsonNode>> uncopied = new ArrayDeque<>();
   private final JsonNode root;
-  private final Map<String, JsonNode> anchors = new HashMap<>();
+  private @Nullable Map<String, JsonNode> anchors;
   private final Map<String, String> names = new HashMap<>();
   private final ObjectNode definitions = Json.object();
 
   private ProviderToolSchema(JsonNode root) {
     this.root = root;
-    indexAnchors(root);
   }
 
-  /** Returns the rewritten schema, or refuses a schema whose references expand too far. */
+  /**
+   * Returns the rewritten schema, or refuses a schema whose references expand too far. The result
+   * shares the parts that need no change with the argument, so only its root may be modified.
+   */
   static ObjectNode of(JsonNode schema) {
     return new ProviderToolSchema(schema).build();
   }
@@ -112,30 +118,61 @@ final class ProviderToolSchema {
   private JsonNode copy(JsonNode schema) {
     budget.charge(NODE_BYTES);
     if (schema instanceof ArrayNode list) {
-      ArrayNode copies = Json.MAPPER.createArrayNode();
-      list.forEach(it -> copies.add(copy(it)));
-      return copies;
+      return copyElements(list);
     }
-    if (!schema.isObject()) {
-      return budget.charged(schema);
+    return schema instanceof ObjectNode object
+        ? mapFields(object, this::copyKeyword)
+        : budget.charged(schema);
+  }
+
+  /** Returns a missing node if the keyword is left out. */
+  private JsonNode copyKeyword(Map.Entry<String, JsonNode> field) {
+    String name = budget.charged(field.getKey());
+    JsonNode value = field.getValue();
+    if (name.equals("$ref") && value.isTextual()) {
+      String ref = reference(value.textValue());
+      return ref.isEmpty() ? MissingNode.getInstance() : TextNode.valueOf(ref);
     }
-    ObjectNode copy = Json.object();
-    for (Map.Entry<String, JsonNode> field : schema.properties()) {
-      String name = budget.charged(field.getKey());
-      JsonNode value = field.getValue();
-      if (name.equals("$ref") && value.isTextual()) {
-        String ref = reference(value.textValue());
-        if (!ref.isEmpty()) {
-          copy.put("$ref", ref);
-        }
-      } else if (SCHEMA_MAP_KEYWORDS.contains(name) && value.isObject()) {
-        ObjectNode schemas = copy.putObject(name);
-        value.properties().forEach(it -> schemas.set(it.getKey(), copy(it)));
-      } else if (!OMITTED_KEYWORDS.contains(name)) {
-        copy.set(name, VALUE_KEYWORDS.contains(name) ? budget.charged(value) : copy(value));
+    if (SCHEMA_MAP_KEYWORDS.contains(name) && value instanceof ObjectNode schemas) {
+      return mapFields(schemas, this::copy);
+    }
+    if (OMITTED_KEYWORDS.contains(name)) {
+      return MissingNode.getInstance();
+    }
+    return VALUE_KEYWORDS.contains(name) ? budget.charged(value) : copy(value);
+  }
+
+  /** Returns the list itself if no element changes. */
+  @SuppressWarnings("ReferenceEquality") // An unchanged value is the same instance.
+  private JsonNode copyElements(ArrayNode list) {
+    ArrayNode result = list;
+    for (int i = 0; i < list.size(); i++) {
+      JsonNode value = copy(list.get(i));
+      if (value != list.get(i)) {
+        result = result == list ? list.arrayNode().addAll(list) : result;
+        result.set(i, value);
       }
     }
-    return copy;
+    return result;
+  }
+
+  /** Returns the object itself if no field changes. A missing node removes its field. */
+  @SuppressWarnings("ReferenceEquality") // An unchanged value is the same instance.
+  private static JsonNode mapFields(
+      ObjectNode object, Function<Map.Entry<String, JsonNode>, JsonNode> mapper) {
+    ObjectNode result = object;
+    for (Map.Entry<String, JsonNode> field : object.properties()) {
+      JsonNode value = mapper.apply(field);
+      if (value != field.getValue()) {
+        result = result == object ? Json.object().setAll(object) : result;
+        if (value.isMissingNode()) {
+          result.remove(field.getKey());
+        } else {
+          result.set(field.getKey(), value);
+        }
+      }
+    }
+    return result;
   }
 
   /**
@@ -170,7 +207,7 @@ final class ProviderToolSchema {
   private JsonNode target(String ref) {
     budget.charge(ref.length());
     if (!ref.startsWith("#/")) {
-      return ref.equals("#") ? root : anchors.getOrDefault(ref, Json.object().path("none"));
+      return ref.equals("#") ? root : findAnchor(ref);
     }
     try {
       String pointer =
@@ -181,13 +218,21 @@ final class ProviderToolSchema {
     }
   }
 
-  private void indexAnchors(JsonNode node) {
+  private JsonNode findAnchor(String ref) {
+    if (anchors == null) {
+      anchors = new HashMap<>();
+      indexAnchors(root, anchors);
+    }
+    return anchors.getOrDefault(ref, MissingNode.getInstance());
+  }
+
+  private static void indexAnchors(JsonNode node, Map<String, JsonNode> anchors) {
     if (node.path("$anchor").isTextual()) {
       anchors.putIfAbsent("#" + node.get("$anchor").textValue(), node);
     }
     if (node.path("$id").isTextual()) {
       anchors.putIfAbsent(node.get("$id").textValue(), node);
     }
-    node.forEach(this::indexAnchors);
+    node.forEach(it -> indexAnchors(it, anchors));
   }
 }

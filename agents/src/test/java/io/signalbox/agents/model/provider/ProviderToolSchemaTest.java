@@ -74,4 +74,24 @@ class ProviderToolSchemaTest {
         sent("{'properties':{'$ref':{'type':'string'},'definitions':{'type':'object'}}}");
     assertThat(sent.path("properties")).hasSize(2);
   }
+
+  @Test
+  void onlyThePartsThatChangeAreCopied() {
+    String text =
+        """
+        {'properties':{'kept':{'type':['string','null']},'changed':{'title':'T','$id':'x',
+         'anyOf':[{'type':'null'},{'$ref':'#/$defs/A','title':'U'},{'$ref':'#/none'}],
+         'properties':{'id':{'id':'y','type':'string'}}}},'$defs':{'A':{'$anchor':'a'}}}
+        """;
+    JsonNode schema = ModelRequestFixtures.json(text);
+
+    JsonNode sent = ProviderToolSchema.of(schema);
+
+    assertThat(sent.at("/properties/kept")).isSameAs(schema.at("/properties/kept"));
+    assertThat(sent.at("/properties/changed").toString().replace('"', '\''))
+        .isEqualTo(
+            "{'title':'T','anyOf':[{'type':'null'},{'$ref':'#/$defs/A','title':'U'},{}],"
+                + "'properties':{'id':{'type':'string'}}}");
+    assertThat(schema.toString()).isEqualTo(ModelRequestFixtures.json(text).toString());
+  }
 }

@@ -116,7 +116,7 @@ final class ChatRequestWriter {
       function.put("description", tool.description());
     }
     if (tool.parameters().isObject()) {
-      function.set("parameters", tool.parameters().deepCopy());
+      function.set("parameters", tool.parameters());
     }
     if (tool.strict()) {
       function.put("strict", true);

@@ -15,6 +15,7 @@ public interface ProviderCodec {
   /**
    * Returns the request body. An option that the API lacks is reported in {@code losses}. Content
    * that it cannot carry is refused with {@link RefusalException#invalid}, in words that name it.
+   * The body may share the schemas of tools with the prompt, so they must not be modified.
    */
   ObjectNode encodeRequest(Prompt prompt, ProviderTarget target, TranslationLosses losses);
 
