@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.util.BufferRecycler;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -153,16 +154,20 @@ public final class RawJson {
     if (!object.isObject() || object.valueStream().anyMatch(it -> it.size() > MAX_ELEMENTS)) {
       return scan(serialize(object));
     }
-    try (var bytes = new ByteArrayBuilder();
+    // The pool keeps the builder's largest block, so that the next body does not grow its own.
+    BufferRecycler buffers = FACTORY._getBufferRecycler();
+    try (var bytes = new ByteArrayBuilder(buffers);
         JsonGenerator out = FACTORY.createGenerator(bytes)) {
       Map<String, Field> fields =
           writeFields(object, out, () -> bytes.size() + out.getOutputBuffered());
       out.flush();
-      return new RawJson(bytes.toByteArray(), fields);
+      return new RawJson(bytes.getClearAndRelease(), fields);
     } catch (StreamConstraintsException _) {
       return scan(serialize(object)); // Its refusal names the limit.
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    } finally {
+      buffers.releaseToPool();
     }
   }
 

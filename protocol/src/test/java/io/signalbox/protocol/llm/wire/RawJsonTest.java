@@ -162,4 +162,19 @@ class RawJsonTest {
       assertThatThrownBy(() -> RawJson.of(tree)).isInstanceOf(RefusalException.class);
     }
   }
+
+  @Test
+  void aLaterBodyLeavesAnEarlierOneAlone() {
+    var trees =
+        Stream.of(300_000, 10, 40_000, 9_000, 300_000)
+            .map(it -> Json.object().put("text", ("" + it).repeat(it / 4)).put("n", it))
+            .toList();
+
+    List<RawJson> bodies = trees.stream().map(RawJson::of).toList();
+
+    for (int i = 0; i < trees.size(); i++) {
+      assertThat(text(bodies.get(i))).isEqualTo(trees.get(i).toString());
+      assertThat(bodies.get(i).field("n")).isEqualTo(trees.get(i).get("n"));
+    }
+  }
 }
