@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 
 /**
  * Builds the request for an exchange's current model call. The blobs of the exchange and of the
@@ -336,15 +337,16 @@ record PromptBuilder(
   }
 
   private String systemPrompt(AgentDefinition agent) {
-    StringBuilder text = new StringBuilder("You are ").append(agent.name()).append(".\n");
+    // Unlike a string builder, a joiner copies the long instructions only once.
+    StringJoiner text = new StringJoiner("").add("You are ").add(agent.name()).add(".\n");
     appendSection(text, "Role", agent.role());
     appendSection(text, "Goal", agent.goal());
     appendSection(text, "Instructions", agent.instructions());
     String earlier = (state.history().text() + "\n" + context.handed().notes()).strip();
     if (!earlier.isEmpty()) {
-      text.append("\nEarlier in this session\n").append(delimitUntrusted(earlier)).append('\n');
+      text.add("\nEarlier in this session\n").add(delimitUntrusted(earlier)).add("\n");
     }
-    text.append(
+    text.add(
         """
 
         How this works
@@ -355,15 +357,15 @@ record PromptBuilder(
         """
             .formatted(UntrustedText.RULE));
     if (!context.messages().isEmpty()) {
-      text.append("- ").append(RemarkRenderer.RULE).append('\n');
+      text.add("- ").add(RemarkRenderer.RULE).add("\n");
     }
     if (agent.outputSchema().isPresent() && !endsWithSchema()) {
-      text.append("- ").append(schemaRule(agent.outputSchema().get())).append('\n');
+      text.add("- ").add(schemaRule(agent.outputSchema().get())).add("\n");
     }
     firstDate()
         .map(TurnRenderer::dateSentence)
         .map("- %s A later message may begin with a newer date.\n"::formatted)
-        .ifPresent(text::append);
+        .ifPresent(text::add);
     return text.toString();
   }
 
@@ -376,10 +378,10 @@ record PromptBuilder(
         .or(() -> exchange.received().origin().flatMap(MessageOrigin::date));
   }
 
-  private void appendSection(StringBuilder text, String title, String content) {
+  private void appendSection(StringJoiner text, String title, String content) {
     if (!content.isBlank()) {
       var filled = ScriptPlaceholders.fillInstructions(exchange.received().data(), content.strip());
-      text.append('\n').append(title).append('\n').append(filled).append('\n');
+      text.add("\n").add(title).add("\n").add(filled).add("\n");
     }
   }
 

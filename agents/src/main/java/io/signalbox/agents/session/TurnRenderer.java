@@ -32,6 +32,7 @@ final class TurnRenderer {
   private final List<PromptMessage> messages = new ArrayList<>();
   private final String scope;
   private final AgentExchange exchange;
+  private final boolean isRemote;
 
   private final List<Integer> cachePoints = new ArrayList<>();
 
@@ -49,6 +50,7 @@ final class TurnRenderer {
   TurnRenderer(String scope, AgentExchange exchange) {
     this.scope = scope;
     this.exchange = exchange;
+    this.isRemote = exchange.isRemote();
   }
 
   List<PromptMessage> messages() {
@@ -88,7 +90,7 @@ final class TurnRenderer {
   private String dateNotice(Optional<LocalDate> date) {
     boolean isNewDay = date.isPresent() && statedDate.filter(date.get()::isAfter).isPresent();
     statedDate = isNewDay ? date : statedDate.or(() -> date);
-    return isNewDay && !exchange.isRemote() ? "[" + dateSentence(date.orElseThrow()) + "]\n\n" : "";
+    return isNewDay && !isRemote ? "[" + dateSentence(date.orElseThrow()) + "]\n\n" : "";
   }
 
   void add(PlainTurn turn) {
@@ -130,7 +132,6 @@ final class TurnRenderer {
   void addWork(String message, TurnRecord turn, boolean isCurrent) {
     ShownValue files = ShownValue.ofFiles(turn.input().files(), turn.input().maxTokens());
     // A remote agent gets the files themselves.
-    boolean isRemote = exchange.isRemote();
     String input = (PlainTurn.inputText(turn.input()) + (isRemote ? "" : files.fileText())).strip();
     String data = input.isEmpty() ? "" : "\n\n" + delimit(input);
     addUser(
@@ -234,7 +235,7 @@ final class TurnRenderer {
   /** Ends the prompt with what has changed while calls waited, so that its prefix stays cached. */
   void addChanges(String endedWaits) {
     String changes = (dateNotice(exchange.resumedOn()) + endedWaits).strip();
-    if (!changes.isEmpty() && !exchange.isRemote()) {
+    if (!changes.isEmpty() && !isRemote) {
       addNotice(changes);
     }
   }
