@@ -1,5 +1,6 @@
 package io.signalbox.runtime.view;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.google.common.collect.Maps;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
@@ -8,9 +9,11 @@ import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.agent.MessageContext;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SessionOwners;
+import io.signalbox.protocol.blob.StorageJson;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -20,6 +23,8 @@ import io.signalbox.runtime.storage.EntityJournalReader;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.StatementBatcher;
 import io.signalbox.runtime.storage.VisibilitySql;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -129,17 +134,36 @@ public record JdbcSessionJournals(
   }
 
   /** Reads the row without its encrypted content. */
-  private static Optional<Owner> ownerIn(SessionId session, byte[] row) {
+  static Optional<Owner> ownerIn(SessionId session, byte[] row) {
     String id = "session|" + session.text();
     return UnreadableRows.read(
             "event_journal",
             id,
             () ->
-                JournalRow.read(row, SessionEventBatch.class).batch().facts().stream()
-                    .flatMap(it -> SessionOwners.of(session, it).stream())
-                    .findFirst())
+                findFirstSender(row)
+                    .or(
+                        () ->
+                            JournalRow.read(row, SessionEventBatch.class).batch().facts().stream()
+                                .flatMap(it -> SessionOwners.of(session, it).stream())
+                                .findFirst()))
         .orElse(Optional.of(Owner.ADMINISTRATORS));
   }
+
+  /** A row nearly always begins with a message, whose long instructions and tools this skips. */
+  private static Optional<Owner> findFirstSender(byte[] row) {
+    try {
+      List<EventOrigin> events = StorageJson.MAPPER.readValue(row, RowOrigins.class).facts();
+      return events.stream().findFirst().flatMap(EventOrigin::origin).map(MessageOrigin::owner);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private record RowOrigins(List<EventOrigin> facts) {}
+
+  /** Only a message has an origin. Without the annotation, Jackson buffers the other fields. */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  private record EventOrigin(Optional<MessageOrigin> origin) {}
 
   /** Searches the session's rows, including archived ones, for the first that names an owner. */
   static Optional<Owner> findOwner(Connection connection, SessionId session) throws SQLException {
