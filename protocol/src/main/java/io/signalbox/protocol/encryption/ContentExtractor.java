@@ -2,6 +2,7 @@ package io.signalbox.protocol.encryption;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.util.BufferRecycler;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -17,15 +18,15 @@ import java.util.Optional;
  * in the extracted list. An object that repeats the value before it is stored once.
  */
 public final class ContentExtractor {
-  private static final JsonFactory JSON = new JsonFactory();
 
-  private final ByteArrayBuilder bytes = new ByteArrayBuilder();
+  private final ByteArrayBuilder bytes;
   private final JsonGenerator out;
   private int count;
   private JsonNode previous = MissingNode.getInstance();
 
-  private ContentExtractor() throws IOException {
-    out = JSON.createGenerator(bytes);
+  private ContentExtractor(JsonFactory factory, BufferRecycler buffers) throws IOException {
+    bytes = new ByteArrayBuilder(buffers);
+    out = factory.createGenerator(bytes);
     out.writeStartArray();
   }
 
@@ -36,15 +37,18 @@ public final class ContentExtractor {
 
   /** Writes the row without its content. */
   public static Split extract(ObjectMapper mapper, Object row) throws IOException {
-    ContentExtractor extractor = new ContentExtractor();
-    byte[] remainder =
-        mapper.writer().withAttribute(ContentExtractor.class, extractor).writeValueAsBytes(row);
-    if (extractor.count == 0) {
-      return new Split(remainder, Optional.empty());
+    BufferRecycler buffers = mapper.getFactory()._getBufferRecycler();
+    try {
+      ContentExtractor extractor = new ContentExtractor(mapper.getFactory(), buffers);
+      byte[] remainder =
+          mapper.writer().withAttribute(ContentExtractor.class, extractor).writeValueAsBytes(row);
+      extractor.out.writeEndArray();
+      extractor.out.close();
+      byte[] content = extractor.bytes.getClearAndRelease();
+      return new Split(remainder, extractor.count == 0 ? Optional.empty() : Optional.of(content));
+    } finally {
+      buffers.releaseToPool();
     }
-    extractor.out.writeEndArray();
-    extractor.out.close();
-    return new Split(remainder, Optional.of(extractor.bytes.toByteArray()));
   }
 
   /** Returns the extractor for the row being written, if there is one. */
