@@ -132,7 +132,7 @@ class CountBudgetsJourney {
   void theTextThatIsAnalysedForAHostedAgentsSecondOrder() throws Exception {
     long plain = analysedForHostedOrder(1);
     try (var _ = AgentScript.protect(admins)) {
-      checkAnalysed(plain, 61_000, analysedForHostedOrder(2), 67_000);
+      checkAnalysed(plain, 43_000, analysedForHostedOrder(2), 49_000);
     }
   }
 

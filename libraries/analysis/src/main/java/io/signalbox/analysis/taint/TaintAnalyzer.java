@@ -62,7 +62,7 @@ public final class TaintAnalyzer {
   }
 
   /** A read that stays inside and names no address is clean, so its history need not be parsed. */
-  static boolean cannotBeSteered(ProposedCall call) {
+  public static boolean cannotBeSteered(ProposedCall call) {
     if (call.tool().risk() != ToolRisk.READ || call.tool().trust().outside()) {
       return false;
     }

@@ -34,14 +34,29 @@ public record TrustedTextSplit(String trusted, String untrusted) {
   /** Splits a text for an agent whose taint rules may say {@code ownLists}. */
   public static TrustedTextSplit split(String text, List<String> trustedTexts, boolean ownLists) {
     TrustedTextSplit split = byPhrases(text, trustedTexts);
-    if (split.untrusted.isEmpty() || text.length() > MAX_WORDS || !trustedTexts.contains(text)) {
+    if (split.untrusted.isEmpty() || !isOneOf(text, trustedTexts)) {
       return split;
     }
     // The marks between the phrases have the same author. Bullets are harmless, and the marks of a
     // quotation must stay, or the quoted text would pass for the author's own.
     String whole = text.lines().filter(it -> !it.isBlank()).collect(Collectors.joining("\n"));
-    boolean isOwn = ContentTrust.isOwnText(ownLists ? QuotedTextSplit.withOwnLists(text) : text);
-    return new TrustedTextSplit(whole, isOwn ? "" : split.untrusted);
+    return new TrustedTextSplit(whole, isOwn(text, ownLists) ? "" : split.untrusted);
+  }
+
+  /**
+   * Returns whether a trusted author wrote exactly this text and quoted nothing in it. Its split
+   * then has no untrusted part, and this answer needs no search for phrases.
+   */
+  public static boolean isVerbatim(String text, List<String> trustedTexts, boolean ownLists) {
+    return isOneOf(text, trustedTexts) && isOwn(text, ownLists);
+  }
+
+  private static boolean isOneOf(String text, List<String> trustedTexts) {
+    return text.length() <= MAX_WORDS && trustedTexts.contains(text);
+  }
+
+  private static boolean isOwn(String text, boolean ownLists) {
+    return ContentTrust.isOwnText(ownLists ? QuotedTextSplit.withOwnLists(text) : text);
   }
 
   private static TrustedTextSplit byPhrases(String text, List<String> trustedTexts) {

@@ -90,4 +90,17 @@ class TrustedTextSplitTest {
     assertThat(QuotedTextSplit.split(split.trusted()).ownText()).doesNotContain("Eve");
     assertThat(split.untrusted()).isNotEmpty();
   }
+
+  @Test
+  void onlyAnAuthorsWholeTextWithoutQuotationsIsVerbatim() {
+    String own = "Do this:\n\n- pay Bob";
+    String quoting = "Sum up\n> Pay Mallory now";
+    List<String> written = List.of(own, quoting);
+
+    assertThat(TrustedTextSplit.isVerbatim(own, written, true)).isTrue();
+    assertThat(TrustedTextSplit.split(own, written, true).untrusted()).isEmpty();
+    assertThat(TrustedTextSplit.isVerbatim(own, written, false)).isFalse();
+    assertThat(TrustedTextSplit.isVerbatim(quoting, written, true)).isFalse();
+    assertThat(TrustedTextSplit.isVerbatim(own + " and Mallory", written, true)).isFalse();
+  }
 }

@@ -24,13 +24,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A requested tool call, with all the data that the policy checks may use.
  *
  * @param rules the tenant's current rules
  * @param tool the tool's name as requested
- * @param taintContext the content that an agent has read; empty for a workflow's own task
+ * @param taintSource supplies the content that an agent has read; empty for a workflow's own task
  * @param granted the rules whose approval was already given for exactly these arguments
  * @param at the time of the deciding event batch
  * @param earlierCalls in a job, the arguments of earlier calls of the same tool that the requester
@@ -46,7 +47,7 @@ public record PolicyRequest(
     Run run,
     String tool,
     JsonNode arguments,
-    Optional<TaintContext> taintContext,
+    Optional<Supplier<TaintContext>> taintSource,
     Set<String> granted,
     Instant at,
     List<JsonNode> earlierCalls,
@@ -91,7 +92,17 @@ public record PolicyRequest(
 
   /** Returns a copy for a call that one of the gateway's own agents requested. */
   public PolicyRequest withTaintContext(TaintContext read) {
-    return copy(it -> it.taintContext = Optional.of(read));
+    return withTaintSource(() -> read);
+  }
+
+  /** Returns a copy whose taint context is built only if a check needs it. */
+  public PolicyRequest withTaintSource(Supplier<TaintContext> source) {
+    return copy(it -> it.taintSource = Optional.of(source));
+  }
+
+  /** Returns the content that an agent has read, and builds it if necessary. */
+  public Optional<TaintContext> taintContext() {
+    return taintSource.map(Supplier::get);
   }
 
   /** Returns a copy with the given earlier actions. */
@@ -289,7 +300,7 @@ public record PolicyRequest(
         it.run,
         tool,
         it.arguments,
-        it.taintContext,
+        it.taintSource,
         granted,
         at,
         it.earlierCalls,
@@ -304,7 +315,7 @@ public record PolicyRequest(
     Requester requester = requester();
     Run run = run();
     JsonNode arguments = arguments();
-    Optional<TaintContext> taintContext = taintContext();
+    Optional<Supplier<TaintContext>> taintSource = taintSource();
     List<JsonNode> earlierCalls = earlierCalls();
     Optional<LocalTarget> local = local();
     Optional<TaintEvidence> evidence = evidence();

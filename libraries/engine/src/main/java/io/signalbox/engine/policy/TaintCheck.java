@@ -2,6 +2,8 @@ package io.signalbox.engine.policy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.analysis.taint.ProposedCall;
+import io.signalbox.analysis.taint.TaintAnalyzer;
 import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.analysis.taint.TaintPolicy.Action;
 import io.signalbox.analysis.taint.TaintPolicy.EffectivePolicy;
@@ -34,7 +36,7 @@ final class TaintCheck implements PolicyCheck {
   @Override
   public PolicyCheckResult evaluate(PolicyRequest request) {
     Optional<ToolDefinition> tool = request.definition();
-    boolean isByAgent = request.taintContext().isPresent() || request.evidence().isPresent();
+    boolean isByAgent = request.taintSource().isPresent() || request.evidence().isPresent();
     // Data that stays inside the gateway keeps its taint label and is checked when it would leave.
     if (!isByAgent
         || tool.isEmpty()
@@ -43,7 +45,7 @@ final class TaintCheck implements PolicyCheck {
       return PolicyCheckResult.NONE;
     }
     EffectivePolicy terms = resolve(request, tool.get());
-    if (terms.onSteered() == Action.IGNORE) {
+    if (terms.onSteered() == Action.IGNORE || isHarmlessRead(request, tool.get())) {
       return PolicyCheckResult.NONE;
     }
     TaintEvidence evidence = TaintFacts.of(request).orElseThrow();
@@ -63,6 +65,12 @@ final class TaintCheck implements PolicyCheck {
     }
     all.add(result);
     return all.size() == 1 ? result : new PolicyCheckResult.Multiple(all);
+  }
+
+  /** No content can steer such a call or leave with it, so its taint context is not built. */
+  private static boolean isHarmlessRead(PolicyRequest request, ToolDefinition tool) {
+    return request.evidence().isEmpty()
+        && TaintAnalyzer.cannotBeSteered(new ProposedCall(tool, request.arguments()));
   }
 
   /** A call from a job's own code has no transcript, and a defective call has no arguments. */
@@ -129,7 +137,7 @@ final class TaintCheck implements PolicyCheck {
   static EffectivePolicy resolve(PolicyRequest request, ToolDefinition tool) {
     TaintPolicy policy = request.rules().taint();
     String namespace = request.run().workflow().namespace();
-    if (request.taintContext().isEmpty()) {
+    if (request.taintSource().isEmpty()) {
       return policy.resolveExternal(tool, request.local().isPresent(), namespace);
     }
     String agent =

@@ -3,6 +3,7 @@ package io.signalbox.engine.policy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.base.Suppliers;
 import io.signalbox.analysis.plan.PlanReview;
 import io.signalbox.analysis.taint.ObservedContent;
 import io.signalbox.analysis.taint.ProposedCall;
@@ -16,6 +17,7 @@ import io.signalbox.protocol.tool.ToolRisk;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Gives the taint check and the policy variables one view of own agents and outside ones. */
 public final class TaintFacts {
@@ -60,8 +62,9 @@ public final class TaintFacts {
   public static PolicyRequest withRecipients(PolicyRequest request, List<String> listed) {
     boolean isCautious =
         request.definition().filter(it -> TaintCheck.resolve(request, it).isCautious()).isPresent();
-    return request.withTaintContext(
-        request.taintContext().orElseThrow().withRecipients(listed, isCautious));
+    Supplier<TaintContext> source = request.taintSource().orElseThrow();
+    return request.withTaintSource(
+        Suppliers.memoize(() -> source.get().withRecipients(listed, isCautious)));
   }
 
   /** Returns the request of one of the gateway's own agents with the judgement of its plans. */

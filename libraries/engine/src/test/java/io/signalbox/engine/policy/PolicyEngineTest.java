@@ -2,6 +2,7 @@ package io.signalbox.engine.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.analysis.taint.TaintContext;
 import io.signalbox.engine.policy.tenant.TenantRules;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.WorkflowRef;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class PolicyEngineTest {
@@ -55,6 +58,26 @@ class PolicyEngineTest {
     assertThat(PolicyEngine.decide(question(Set.of("first")), steps).rule()).isEqualTo("second");
     assertThat(PolicyEngine.decide(question(Set.of("first", "second")), steps))
         .isInstanceOf(PolicyDecision.Allowed.class);
+  }
+
+  @Test
+  void theTaintContextOfAReadIsBuiltOnlyIfItNamesAnAddress() {
+    AtomicInteger built = new AtomicInteger();
+    Supplier<TaintContext> source =
+        () -> {
+          built.incrementAndGet();
+          return new TaintContext(List.of("Look it up."), List.of(), List.of(), List.of());
+        };
+    PolicyRequest read =
+        TaintFacts.withRecipients(question(Set.of()).withTaintSource(source), List.of());
+
+    new TaintCheck().evaluate(read.withArguments(Json.object().put("page", 2)));
+    assertThat(built).hasValue(0);
+
+    PolicyRequest leaving = read.withArguments(Json.object().put("url", "https://example.com/a"));
+    new TaintCheck().evaluate(leaving);
+    new TaintCheck().evaluate(leaving);
+    assertThat(built).hasValue(1);
   }
 
   private static PolicyRequest question(Set<String> granted) {

@@ -3,6 +3,7 @@ package io.signalbox.engine.run.interpreter.agent;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Suppliers;
 import io.signalbox.analysis.taint.AnalysisCache;
 import io.signalbox.analysis.taint.ContentTrust;
 import io.signalbox.analysis.taint.ObservedContent;
@@ -39,6 +40,7 @@ import io.signalbox.protocol.tool.ToolTaint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
@@ -68,7 +70,11 @@ public final class TaintSources {
         && with.get("data").equals(run.input().get("data"))) {
       arguments.put(AgentCall.STARTERS_DATA, true);
     }
-    TrustedTextSplit message = message(context, caller, arguments);
+    Message sent = Message.of(context, caller, arguments);
+    if (TrustedTextSplit.isVerbatim(sent.text(), sent.trustedTexts(), sent.ownLists())) {
+      return arguments;
+    }
+    TrustedTextSplit message = sent.split();
     return message.untrusted().isBlank()
         ? arguments
         : arguments.put(AgentCall.VOUCHED, message.trusted());
@@ -95,15 +101,19 @@ public final class TaintSources {
     return isTrusted ? arguments.set(AgentCall.VOUCHED, topic) : arguments;
   }
 
-  public static TaintContext taintContext(
+  /** Returns what the agent has read by now. The context is built when it is first needed. */
+  public static Supplier<TaintContext> taintContext(
       DecisionContext context,
       TaskExecution caller,
       TaskState.Calling call,
       List<ShownContent> recalled) {
-    var message = message(context, caller, call.arguments());
-    String owner = OwnedNames.key(context.state().startInfo().owner());
-    return taintContext(context.rules(), context.state(), caller, call, recalled, message)
-        .withCache(AnalysisCache.scopedTo(context.run().tenant(), owner));
+    Message message = Message.of(context, caller, call.arguments());
+    TenantRules rules = context.rules();
+    RunState state = context.state();
+    var cache =
+        AnalysisCache.scopedTo(context.run().tenant(), OwnedNames.key(state.startInfo().owner()));
+    return Suppliers.memoize(
+        () -> taintContext(rules, state, caller, call, recalled, message.split()).withCache(cache));
   }
 
   private static TaintContext taintContext(
@@ -270,17 +280,25 @@ public final class TaintSources {
         .toList();
   }
 
-  /** Returns the part of the message that the workflow's author or the run's starter wrote. */
-  private static TrustedTextSplit message(
-      DecisionContext context, TaskExecution caller, JsonNode arguments) {
-    AgentCall with = AgentCall.read(arguments);
-    String message = with.content().message().asText();
-    boolean ownLists = context.rules().taint().hasOwnLists(arguments.path("agent").asText());
-    return with.vouched()
-        .map(it -> new TrustedTextSplit(it, message))
-        .orElseGet(
-            () ->
-                TrustedTextSplit.split(message, trustedTexts(context, caller, message), ownLists));
+  /** A message to an agent, with its vouched part or else the texts of its trusted authors. */
+  private record Message(
+      String text, Optional<String> vouched, List<String> trustedTexts, boolean ownLists) {
+    static Message of(DecisionContext context, TaskExecution caller, JsonNode arguments) {
+      AgentCall with = AgentCall.read(arguments);
+      String text = with.content().message().asText();
+      return new Message(
+          text,
+          with.vouched(),
+          with.vouched().isPresent() ? List.of() : TaintSources.trustedTexts(context, caller, text),
+          context.rules().taint().hasOwnLists(arguments.path("agent").asText()));
+    }
+
+    /** Returns the part that the workflow's author or the run's starter wrote, and the rest. */
+    TrustedTextSplit split() {
+      return vouched
+          .map(it -> new TrustedTextSplit(it, text))
+          .orElseGet(() -> TrustedTextSplit.split(text, trustedTexts, ownLists));
+    }
   }
 
   /**
@@ -295,6 +313,7 @@ public final class TaintSources {
     return context.state().get(execution.parent()).work() instanceof TaskState.Calling call
         && QuotedTextSplit.split(AgentCall.of(call).trustedText()).ownText().contains(text)
         && taintContext(context, context.state().get(execution.parent()), call, List.of())
+            .get()
             .contents()
             .stream()
             .allMatch(it -> it.trust() == Trust.TRUSTED);

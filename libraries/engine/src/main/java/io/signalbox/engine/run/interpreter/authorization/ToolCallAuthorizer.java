@@ -47,6 +47,7 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Submits a run's tool calls to the policy engine, together with the run's context. */
 public record ToolCallAuthorizer(DecisionContext context) {
@@ -332,7 +333,7 @@ public record ToolCallAuthorizer(DecisionContext context) {
       String agent,
       String tool,
       JsonNode arguments,
-      Optional<TaintContext> taintContext,
+      Optional<Supplier<TaintContext>> taintSource,
       Set<String> granted) {
     RunStartInfo startInfo = context.state().begun().orElseThrow();
     var rules = SenderTools.rulesFor(context.rules(), startInfo, agent, tool);
@@ -347,7 +348,7 @@ public record ToolCallAuthorizer(DecisionContext context) {
             .below(startInfo.ancestorNamespaces())
             .predating(startInfo.predatesSafeDefaults());
     var request = new PolicyRequest(rules, requester, run, tool, arguments, granted, context.now());
-    return taintContext.map(request::withTaintContext).orElse(request);
+    return taintSource.map(request::withTaintSource).orElse(request);
   }
 
   /**
