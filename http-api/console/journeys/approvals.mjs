@@ -171,6 +171,38 @@ export const approvalJourneys = {
     await banner.waitFor()
   },
 
+  async 'the form warns of a request from before a restore'({ env, open, name }) {
+    const id = await payment(env, name)
+    const approval = await env.request('GET', `/v1/approvals/${id}`)
+    const page = await open(`/approvals/${id}`, env.carol)
+    const warning = page.getByRole('alert').filter({ hasText: 'The database was restored' })
+    await page.getByRole('button', { name: 'Edit arguments' }).waitFor()
+    assert.equal(await warning.count(), 0)
+    await page.route(`**/v1/approvals/${id}`, (route) => route.fulfill({ json: { ...approval, predatesRestore: true } }))
+    await page.reload()
+    await warning.waitFor()
+    await env.request('POST', `/v1/runs/${approval.run}/cancel`, {})
+  },
+
+  async 'a frozen copy is the headline for an operator, and asks for outcomes only after a resume'({ env, open }) {
+    const page = await open('/')
+    const me = await env.request('GET', '/v1/me')
+    const headline = page.getByRole('heading', { name: 'This gateway is a frozen copy' })
+    const request = page.getByText('Some calls may have been made before the restore.')
+    const items = [{ code: 'database_copy', detail: 'All work is held.', remedy: 'Resume it.', subjects: [], omitted: 0 }]
+    let frozenCopy = true
+    await page.route('**/v1/me', (route) => route.fulfill({ json: { ...me, frozenCopy, restoredWrites: true } }))
+    await page.route('**/v1/unsafe-states', (route) => route.fulfill({ json: { items: frozenCopy ? items : [] } }))
+    await page.reload()
+    await headline.waitFor()
+    assert.equal(await page.getByText('All work is held.').count(), 1)
+    assert.equal(await request.count(), 0)
+    frozenCopy = false
+    await page.reload()
+    await request.waitFor()
+    assert.equal(await headline.count(), 0)
+  },
+
   async 'the form warns that a corrected retry has dropped an earlier edit'({ env, open, name }) {
     const id = await payment(env, name)
     const approval = await env.request('GET', `/v1/approvals/${id}`)

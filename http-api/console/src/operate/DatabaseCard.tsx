@@ -9,7 +9,7 @@ import { growthInWords, sizeInWords } from './size'
 /** Shows an operator how large the database is, and how fast it grows. */
 export function DatabaseCard() {
   const isOperator = useQuery(me).data?.operator === true
-  const { data, dataUpdatedAt, error } = useQuery({
+  const { data, error } = useQuery({
     ...read('/v1/cluster/database'),
     enabled: isOperator,
     retry: false,
@@ -28,8 +28,7 @@ export function DatabaseCard() {
           {
             name: 'Growth',
             show: ({ growthBytesPerDay, growthSince }) =>
-              growthInWords(growthBytesPerDay, growthSince ? dataUpdatedAt - Date.parse(growthSince) : 0) +
-              (growthSince ? ` (measured since ${moment(growthSince)})` : ''),
+              growthInWords(growthBytesPerDay) + (growthSince ? ` (measured since ${moment(growthSince)})` : ''),
           },
           {
             name: 'Completed runs are kept',

@@ -4,10 +4,7 @@ export function sizeInWords(bytes: number): string {
   return `${(bytes / unit).toFixed(1)} ${name}`
 }
 
-const HOUR = 3_600_000
-
-/** Less than an hour of samples says little about a day. */
-export const growthInWords = (bytesPerDay: number | undefined, sampledMillis: number): string =>
-  bytesPerDay === undefined || sampledMillis < HOUR
+export const growthInWords = (bytesPerDay: number | undefined): string =>
+  bytesPerDay === undefined
     ? 'Not known yet'
     : `${bytesPerDay < 0 ? '−' : '+'}${sizeInWords(Math.abs(bytesPerDay))} a day`

@@ -57,8 +57,7 @@ export default function HomePage() {
   const awaitsConnection = useAwaitsConnection()
   const unsafe = useUnsafeStates().data?.items
   const isOpen = !!unsafe?.length
-  // The gateway lists a frozen copy first.
-  const isFrozen = unsafe?.[0]?.code === 'database_copy'
+  const isFrozen = unsafe?.some((it) => it.code === 'database_copy')
   const today = useToday()
   const latest = useQuery(recentCalls).data?.items
   // An approver needs no models, and is not told to ask for them.

@@ -2,8 +2,6 @@ package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,14 +66,10 @@ final class ServerRetentionCommand extends ServerCommand {
             : "The retention time is set on all nodes. New data will reuse the space that it frees.");
   }
 
-  /**
-   * Describes the size and the growth in one sentence. Less than an hour says little about a day.
-   */
+  /** Describes the size and the growth. */
   static String describeSize(JsonNode database) {
     String size = "The database holds " + DisplayFormat.bytes(database.path("sizeBytes").asLong());
-    Instant hourAgo = Instant.now().minus(Duration.ofHours(1));
-    if (!database.has("growthBytesPerDay")
-        || Instant.parse(database.path("growthSince").asText()).isAfter(hourAgo)) {
+    if (!database.has("growthBytesPerDay")) {
       return size + ". Its daily growth is not known in the first hour.";
     }
     long growth = database.path("growthBytesPerDay").asLong();

@@ -3,16 +3,17 @@ package io.signalbox.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.time.Duration;
-import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class ServerRetentionCommandTest {
   @Test
-  void aDailyGrowthNeedsAnHourOfSamples() {
-    assertThat(describeAfter(Duration.ofMinutes(2)))
+  void theGrowthIsShownOnceTheServerKnowsIt() {
+    ObjectNode database =
+        CliJson.object().put("sizeBytes", 16_700_000).put("growthSince", "2027-01-01T00:00:00Z");
+    assertThat(ServerRetentionCommand.describeSize(database))
         .isEqualTo("The database holds 16.7 MB. Its daily growth is not known in the first hour.");
-    assertThat(describeAfter(Duration.ofMinutes(61))).contains("has grown by 1.2 GB a day");
+    database.put("growthBytesPerDay", 1_200_000_000);
+    assertThat(ServerRetentionCommand.describeSize(database)).contains("has grown by 1.2 GB a day");
   }
 
   @Test
@@ -24,13 +25,5 @@ class ServerRetentionCommandTest {
         .containsExactly(
             "These are kept for 90 days: runs and model calls (completed, cancelled), idle named sessions.",
             "These are kept for 1 day, as the settings say: runs and model calls (faulted).");
-  }
-
-  private static String describeAfter(Duration age) {
-    return ServerRetentionCommand.describeSize(
-        CliJson.object()
-            .put("sizeBytes", 16_700_000)
-            .put("growthBytesPerDay", 1_200_000_000)
-            .put("growthSince", Instant.now().minus(age).toString()));
   }
 }

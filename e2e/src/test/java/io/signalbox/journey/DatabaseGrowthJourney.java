@@ -55,6 +55,10 @@ class DatabaseGrowthJourney {
     try (Connection connection = JournalChainReader.open(GATEWAY.database())) {
       Eventually.get(
           "the first sample", () -> Sql.exists(connection, "select from database_size"), it -> it);
+      Sql.update(connection, "update database_size set taken_at = now() - interval '50 minutes'");
+      JsonNode young = admin.get(DATABASE).expect(200).json();
+      assertThat(young.has("growthSince")).isTrue();
+      assertThat(young.has("growthBytesPerDay")).as("a rate in the first hour").isFalse();
       Sql.update(
           connection,
           "insert into database_size select at, at, 1000000 from (select now() - interval '2 days') old (at)");

@@ -6081,7 +6081,7 @@ components:
       required: [sizeBytes, unbounded, retention]
       properties:
         sizeBytes: {type: integer, format: int64, description: "The size of the tables and indexes, without the write-ahead log."}
-        growthBytesPerDay: {type: integer, format: int64, description: "The average since `growthSince`. Absent in the first minute."}
+        growthBytesPerDay: {type: integer, format: int64, description: "The average since `growthSince`. Absent in the first hour."}
         growthSince: {type: string, format: date-time, description: "About a day ago, or when the gateway began to measure."}
         unbounded: {type: boolean, description: Whether the unsafe state `database_unbounded` applies.}
         retention: {$ref: "#/components/schemas/RetentionTimes"}

@@ -13,7 +13,7 @@ public interface GatewayRetention {
   /**
    * The database's size, and the times that limit it.
    *
-   * @param growthBytesPerDay absent until the first sample is a minute old
+   * @param growthBytesPerDay absent until the first sample is an hour old
    * @param growthSince the time of the sample with which the size was compared
    * @param unbounded whether the database is large and grows, and completed runs are kept forever
    */

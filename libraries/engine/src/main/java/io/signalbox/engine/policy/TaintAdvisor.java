@@ -122,7 +122,7 @@ record TaintAdvisor(PolicyRequest request, TaintEvidence evidence) {
   /** Outside a job, an external agent's tool is local even if a gateway tool has its name. */
   private boolean isLocal(String name) {
     boolean isInJob = request.run().workflow().name().equals(JobRequest.JOB);
-    return request.taintContext().isEmpty()
+    return request.taintSource().isEmpty()
         && !(isInJob && LocalTarget.namesGatewayTool(name, request.rules()));
   }
 }

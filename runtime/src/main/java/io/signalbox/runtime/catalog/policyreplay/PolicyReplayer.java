@@ -229,7 +229,7 @@ public final class PolicyReplayer {
       if (!isOfAgent) {
         return Set.of("history");
       }
-      return request.taintContext().isPresent()
+      return request.taintSource().isPresent()
           ? Set.of("history", "job")
           : Set.of("history", "job", "taint");
     }

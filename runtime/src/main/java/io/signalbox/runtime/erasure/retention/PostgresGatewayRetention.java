@@ -33,9 +33,10 @@ public record PostgresGatewayRetention(Database database, RetentionSettings sett
       on conflict do nothing
       """;
 
+  /** A minute shows whether the database grows, but less than an hour says little about a day. */
   private static final String MEASURE =
       """
-      select size, taken_at,
+      select size, taken_at, taken_at <= now() - interval '1 hour' as has_an_hour,
         cast((size - bytes) * 86400 / extract(epoch from now() - taken_at) as bigint) as per_day
       from pg_database_size(current_database()) size
       left join (select taken_at, bytes from database_size
@@ -95,7 +96,7 @@ public record PostgresGatewayRetention(Database database, RetentionSettings sett
                 Optional<Long> perDay = Optional.ofNullable(row.getObject("per_day", Long.class));
                 return new Growth(
                     size,
-                    perDay,
+                    row.getBoolean("has_an_hour") ? perDay : Optional.empty(),
                     Sql.optionalInstant(row, "taken_at"),
                     keepsForever && size >= settings.largeDatabase() && perDay.orElse(0L) > 0,
                     describe(chosen));
