@@ -40,7 +40,7 @@ export default function UnresolvedPage() {
               wraps: true,
               show: (call) => <code>{withVisibleCodes(JSON.stringify(call.arguments) ?? '')}</code>,
             },
-            { name: 'Idempotency key', wraps: true, show: ({ idempotencyKey }) => <code>{idempotencyKey}</code> },
+            { name: 'Idempotency key', wraps: true, show: ({ idempotencyKey }) => (idempotencyKey ? <code>{idempotencyKey}</code> : 'Not known') },
             { name: 'Reason', wraps: true, show: ({ reason, code }) => reason ?? code.replaceAll('_', ' ') },
           ]}
         />

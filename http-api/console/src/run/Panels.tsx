@@ -31,7 +31,7 @@ export function ExternalCalls({ calls, namesSteps }: { calls: Call[]; namesSteps
               {call.fault && <p className={css.fault}>{sentence(call.fault)}</p>}
               <p className="quiet">Arguments</p><Value value={call.what} />
               {call.answer !== undefined && <><p className="quiet">Result</p><Value value={call.answer} /></>}
-              <p className="quiet">Idempotency key</p><code>{call.idempotencyKey}</code>
+              {call.idempotencyKey && <><p className="quiet">Idempotency key</p><code>{call.idempotencyKey}</code></>}
               {call.idempotencyKey !== call.key && <><p className="quiet">Call ID</p><code>{call.key}</code></>}
             </details>
           </li>

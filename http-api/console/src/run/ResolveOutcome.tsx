@@ -5,6 +5,7 @@ import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
 import { isJob } from '../ui/runs'
+import { Value } from '../ui/Value'
 import css from './RunPage.module.css'
 import { stepHeading, type Run } from './describe'
 
@@ -19,7 +20,7 @@ function parseResult(text: string): unknown {
 }
 
 /** Lets a user resolve a call with an unknown outcome after checking the target system. */
-export function ResolveOutcome({ run, hold }: { run: Run; hold: Schemas['WaitingFor'] }) {
+export function ResolveOutcome({ run, hold, sent }: { run: Run; hold: Schemas['WaitingFor']; sent: unknown }) {
   const cache = useQueryClient()
   const [reason, setReason] = useState('')
   const [result, setResult] = useState('')
@@ -35,7 +36,9 @@ export function ResolveOutcome({ run, hold }: { run: Run; hold: Schemas['Waiting
       <StatusBadge state="unknown" word={false} />
       <div>
         <h2>Did “{isJob(run) ? hold.what : stepHeading(hold.task)}” take effect?</h2>
-        <p>Check the target system first{hold.id && <>. The idempotency key of the call is <code>{hold.idempotencyKey ?? hold.id}</code></>}.</p>
+        {hold.keyUnknown
+          ? <><p>The database was restored, and the original may have made this call under another idempotency key. Look for it in the target system by its arguments.</p><Value value={sent} /></>
+          : <p>Check the target system first{hold.id && <>. The idempotency key of the call is <code>{hold.idempotencyKey ?? hold.id}</code></>}.</p>}
         <TextField value={reason} onChange={setReason}><Label>Reason {asked && reason.trim() === '' && <span>describe how you verified the outcome</span>}</Label><Input /></TextField>
         <TextField value={result} onChange={setResult}><Label>{isJob(run) ? 'Result for the agent' : 'Result for later steps and compensations'}, as text or JSON, if the call succeeded</Label><Input /><Text slot="description" className="quiet">It cannot be added later. Leave it empty only if nothing reads it.</Text></TextField>
         <div className={css.acts}>

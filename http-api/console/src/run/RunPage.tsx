@@ -127,7 +127,7 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
       {notices.map((notice) => <p key={notice} role="alert" className={css.cut}>{notice}</p>)}
       {ahead && <div className={css.command}><p>This run waits behind run <Link to="/runs/$id" params={{ id: ahead }}>{ahead}</Link>.</p></div>}
       {run.lease && <div className={css.command}><p role="status">{describeLease(run.lease)}</p></div>}
-      {lost.map((hold) => <ResolveOutcome key={hold.id ?? hold.task} run={run} hold={hold} />)}
+      {lost.map((hold) => <ResolveOutcome key={hold.id ?? hold.task} run={run} hold={hold} sent={history.calls.find(({ key }) => key === hold.id)?.what} />)}
       <Suspense>{spoken}{isJob && modelCalls}</Suspense>
       {isJob && !replay && run.labels.job && (
         <div className={css.command}>

@@ -41,8 +41,8 @@ describe('a history summarized as steps', () => {
   })
 
   it('has the idempotency key of the last attempt, which a restore can change', () => {
-    const { calls } = summarize(events(['tool.called', '/do/0/book', { key: 'a' }], ['tool.called', '/do/1/pay', { key: 'b', idempotencyKey: 'c' }], ['tool.called', '/do/1/pay', { key: 'b', idempotencyKey: 'd' }]))
-    expect(calls.map((it) => it.idempotencyKey)).toEqual(['a', 'd'])
+    const { calls } = summarize(events(['tool.called', '/do/0/book', { key: 'a' }], ['tool.called', '/do/1/pay', { key: 'b', idempotencyKey: 'c' }], ['tool.called', '/do/1/pay', { key: 'b', idempotencyKey: 'd' }], ['tool.called', '/do/2/ship', { key: 'e', idempotencyKey: 'f', code: 'restored' }]))
+    expect(calls.map((it) => it.idempotencyKey)).toEqual(['a', 'd', undefined])
   })
 
   it('shows the state that the gateway reports for a call', () => {

@@ -15,8 +15,8 @@ export function callStateOf({ callState, data }: HistoryEvent): CallState | unde
 export interface Step { state: State; from: number; to?: number; input?: unknown; output?: unknown; error?: Fault; times: number }
 export interface Fault { title?: string; detail?: string; status?: number; code?: string }
 
-/** An external call, identified by its key. The service gets `idempotencyKey`, which differs from it only after a restore. */
-export interface Call { key: string; idempotencyKey: string; task: string; target: string; agent: boolean; model: boolean; at: string; state: CallState; attempts: number; what: unknown; answer?: unknown; fault?: string; by?: string; ended?: string }
+/** An external call, identified by its key. The service gets `idempotencyKey`, which differs from it only after a restore, and is absent until a restored write is sent. */
+export interface Call { key: string; idempotencyKey: string | undefined; task: string; target: string; agent: boolean; model: boolean; at: string; state: CallState; attempts: number; what: unknown; answer?: unknown; fault?: string; by?: string; ended?: string }
 
 export interface HistorySummary { steps: Map<string, Step>; calls: Call[]; people: number; started?: HistoryEvent; ended?: HistoryEvent }
 
@@ -93,7 +93,7 @@ function trackCall(event: HistoryEvent, calls: Map<string, Call>, keys: Map<unkn
   const call = calls.get(key)
   if (['tool.called', 'model.called', 'message.sent', 'run.requested', 'process.started'].includes(type)) {
     keys.set(data.id, key)
-    calls.set(key, { key, idempotencyKey: String(data.idempotencyKey ?? key), task, target: String(data.target), agent: type === 'message.sent', model: type === 'model.called', at: call?.at ?? time, state: event.callState ?? 'sent', attempts: Number(data.attempt ?? 1), what: data.arguments })
+    calls.set(key, { key, idempotencyKey: data.code === 'restored' ? undefined : String(data.idempotencyKey ?? key), task, target: String(data.target), agent: type === 'message.sent', model: type === 'model.called', at: call?.at ?? time, state: event.callState ?? 'sent', attempts: Number(data.attempt ?? 1), what: data.arguments })
     return
   }
   if (!call) return

@@ -16,7 +16,7 @@ import java.util.Set;
 final class ResolutionList {
   private static final List<String> OUTCOMES = List.of("succeeded", "failed", "retry");
 
-  /** A line of the form {@code NAME OUTCOME [RESULT]}, which names an idempotency key or a run. */
+  /** A line of the form {@code NAME OUTCOME [RESULT]}, which names a call by its ID, or a run. */
   record Line(String name, String outcome, Optional<JsonNode> result) {}
 
   /** A line and its call, or else the reason why it has none. */
@@ -95,7 +95,7 @@ final class ResolutionList {
       if (binding instanceof Binding.Bound it && !keys.add(it.call().path("call").asText())) {
         throw CliException.local(
             "Two lines name the call %s, so nothing was resolved."
-                .formatted(it.call().path("idempotencyKey").asText()),
+                .formatted(it.call().path("call").asText()),
             "Remove one of them.");
       }
     }
@@ -103,13 +103,13 @@ final class ResolutionList {
   }
 
   private static Binding bind(Line line, List<JsonNode> waiting) {
-    List<JsonNode> byKey = find(waiting, "idempotencyKey", line.name());
+    List<JsonNode> byKey = find(waiting, "call", line.name());
     List<JsonNode> byRun = find(waiting, "run", line.name());
     if (byKey.isEmpty() && byRun.isEmpty()) {
       return new Binding.Skipped(line, "No such call waits.");
     }
     if (byKey.size() + byRun.size() > 1) {
-      return new Binding.Skipped(line, "Several calls match. Name one by its key.");
+      return new Binding.Skipped(line, "Several calls match. Name one by its ID.");
     }
     JsonNode call = byKey.isEmpty() ? byRun.getFirst() : byKey.getFirst();
     List<String> resolved = call.path("resolvedCalls").valueStream().map(JsonNode::asText).toList();
@@ -117,7 +117,7 @@ final class ResolutionList {
       return new Binding.Skipped(line, "The call was retried before. Resolve it singly.");
     }
     return byKey.isEmpty() && !resolved.isEmpty()
-        ? new Binding.Skipped(line, "The run was resolved before. Name its next call by its key.")
+        ? new Binding.Skipped(line, "The run was resolved before. Name its next call by its ID.")
         : new Binding.Bound(line, call);
   }
 

@@ -27,6 +27,6 @@ final class ResumeCopyCommand extends ServerCommand {
     }
     return showLine(
         client.post("/v1/database-copy/resume?trustKeys=" + trustsKeys, CliJson.object()),
-        "The copy is resumed. List the writes that wait for you with `signalbox runs unresolved`.");
+        "The copy is resumed. A client that sends a request from after the backup again repeats its writes. List the writes that wait for you with `signalbox runs unresolved`.");
   }
 }

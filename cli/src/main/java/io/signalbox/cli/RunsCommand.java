@@ -109,6 +109,8 @@ final class RunsCommand extends PageCommand {
           (isForCaller ? "" : wait.path("id").asText("") + " ") + wait.path("what").asText("");
       if (wait.hasNonNull("idempotencyKey")) {
         subject += JsonText.fill(wait, ", with the idempotency key {idempotencyKey}");
+      } else if (wait.path("keyUnknown").asBoolean()) {
+        subject += ", which may have another idempotency key, so look for it by its arguments";
       }
       out.println(AnsiStyle.YELLOW.apply("waits"), JsonText.fill(wait, "    for {kind} "), subject);
     }

@@ -23,7 +23,10 @@ final class UnresolvedCommand extends ServerCommand {
       return command.printItems(calls, "No call waits to be resolved.");
     }
     for (JsonNode it : calls) {
-      command.out.printFields(it, "{idempotencyKey}  run {run}  {target} %s", it.path("arguments"));
+      command.out.printFields(it, "{call}  run {run}  {target} %s", it.path("arguments"));
+      if (it.has("idempotencyKey") && !it.path("idempotencyKey").equals(it.path("call"))) {
+        command.out.printFields(it, "  Its idempotency key is {idempotencyKey}.");
+      }
       command.out.println(
           "  ", AnsiStyle.DIM.apply(it.path("reason").asText(it.path("code").asText())));
     }

@@ -37,9 +37,9 @@ class ResolutionListTest {
   }
 
   @Test
-  void aLineNamesTheKeyThatTheOtherSystemHasSeen() throws Exception {
+  void aLineNamesACallByItsIdWhateverKeyItWasSentWith() throws Exception {
     JsonNode shifted = call("a", "a-9").put("idempotencyKey", "a-7");
-    assertThat(bind("a-7 retry\na-9 retry", shifted)).containsExactly("a-9 retry", "skipped");
+    assertThat(bind("a-7 retry\na-9 retry", shifted)).containsExactly("skipped", "a-9 retry");
   }
 
   @Test

@@ -86,10 +86,11 @@ class RestoredOrdersJourney {
             "the payment settles itself",
             () -> client.get("/v1/runs/settled").json().path("waitingFor").toString(),
             it -> it.contains("/ship"));
-        String key = client.waiting("settled", "outcome").findValue("idempotencyKey").asText();
-        assertThat(keys(shop, "/ship")).contains(key);
-        assertThat(cli.run("runs", "why", "settled").text()).contains("restored", key);
-        assertThat(cli.run("runs", "settled").text()).contains("idempotency key " + key);
+        String key = client.run("settled").at("/waitingFor/0/id").asText();
+        assertThat(cli.run("runs", "why", "settled").text())
+            .contains("restored", "by its arguments")
+            .doesNotContain("with the idempotency key");
+        assertThat(cli.run("runs", "settled").text()).contains("by its arguments");
         Eventually.get(
             "the listed write", () -> cli.run("runs", "unresolved").text(), it -> it.contains(key));
         Path file = data.resolve("outcomes.txt");

@@ -6230,6 +6230,7 @@ components:
         what: {type: string}
         local: {type: boolean, description: True for the approval of a tool call that the client executes itself.}
         idempotencyKey: {type: string, description: "The key under which a call was sent, if a restore of the database makes it differ from `id`."}
+        keyUnknown: {type: boolean, description: True if the original of a restored database may have made the call under another key. Look for it by its arguments.}
     Usage:
       type: object
       properties: {calls: {type: integer}, inputTokens: {type: integer}, outputTokens: {type: integer}, costMicros: {type: integer}}
@@ -6610,12 +6611,12 @@ components:
         body: {description: The payload that was not delivered.}
     UnknownOutcome:
       type: object
-      required: [run, task, call, idempotencyKey, code, resolvedCalls]
+      required: [run, task, call, code, resolvedCalls]
       properties:
         run: {type: string}
         task: {type: string}
         call: {type: string, description: Names the call in a resolution.}
-        idempotencyKey: {type: string, description: The key under which the other system may know the call.}
+        idempotencyKey: {type: string, description: The key under which the other system may know the call. It is absent if the original of a restored database may have used another.}
         code: {type: string, description: "The error code that says why the outcome is unknown, such as `restored`."}
         resolvedCalls: {type: array, items: {type: string}, description: The keys of the run's calls that a person has resolved before.}
         target: {type: string, description: The tool or the address. It is absent if the caller may not read the run.}

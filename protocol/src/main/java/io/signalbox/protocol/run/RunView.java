@@ -117,6 +117,7 @@ public record RunView(
    *     the call's key in the external system
    * @param local whether it is the approval of a local tool call, which withholds a model's reply
    * @param idempotencyKey the call's key in the external system, if a restore makes it another
+   * @param keyUnknown whether the original of a restored database may have used any other key
    */
   public record WaitingFor(
       String kind,
@@ -125,7 +126,8 @@ public record RunView(
       Optional<Instant> until,
       String what,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean local,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> idempotencyKey) {
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> idempotencyKey,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean keyUnknown) {
     /** The kind of the wait for a concurrency key. */
     public static final String QUEUE = "queue";
 
@@ -135,13 +137,18 @@ public record RunView(
     /** Creates any other condition. */
     public WaitingFor(
         String kind, String task, Optional<String> id, Optional<Instant> until, String what) {
-      this(kind, task, id, until, what, false, Optional.empty());
+      this(kind, task, id, until, what, false, Optional.empty(), false);
     }
 
     /** Returns the wait of a call that the external system knows under this key. */
     public WaitingFor withIdempotencyKey(String key) {
       var other = Optional.of(key).filter(it -> !id.equals(Optional.of(it)));
-      return new WaitingFor(kind, task, id, until, what, local, other);
+      return new WaitingFor(kind, task, id, until, what, local, other, false);
+    }
+
+    /** Returns the wait of a call that must be looked up by its arguments. */
+    public WaitingFor withUnknownKey() {
+      return new WaitingFor(kind, task, id, until, what, local, Optional.empty(), true);
     }
   }
 }

@@ -101,7 +101,9 @@ public record UnknownOutcomeRoutes(ModuleClients modules) {
       ObjectNode item =
           Json.object().put("run", row.id()).put("task", wait.task()).put("call", key);
       JsonNode cause = facts.causes().getOrDefault(key, Json.object());
-      item.put("idempotencyKey", wait.idempotencyKey().orElse(key));
+      if (!wait.keyUnknown()) {
+        item.put("idempotencyKey", wait.idempotencyKey().orElse(key));
+      }
       item.put("code", cause.path("code").asText(ErrorCode.OUTCOME_UNKNOWN.id()));
       item.set("resolvedCalls", Json.tree(facts.resolved()));
       if (mayRead) {

@@ -117,6 +117,25 @@ public record RestoreState(
     return of(state).filter(it -> it.keys.isCertain(key)).isPresent();
   }
 
+  /** Returns whether the original may have made the waiting call under another key than this. */
+  public static boolean isKeyUnknown(RunState state, String key) {
+    RestoreState restore = of(state).orElse(null);
+    return restore != null
+        && state.live().values().stream()
+            .filter(
+                it ->
+                    it.work().sentCall() instanceof TaskState.Calling call
+                        && call.key().equals(key))
+            .map(
+                it ->
+                    it.work() instanceof TaskState.Abandoned abandoned
+                        ? Optional.of(RestoreDoubt.SAME_KEYS)
+                            .filter(_ -> restore.doubted.containsKey(abandoned.id()))
+                        : findDoubt(state, it, key))
+            .flatMap(Optional::stream)
+            .anyMatch(it -> it != RestoreDoubt.SAME_KEYS || !restore.keys.isCertain(key));
+  }
+
   /** Returns what the executor of a call must know about the restore. */
   public static Optional<Perform.Restored> describe(RunState state, long id, String key) {
     boolean isInDoubt =

@@ -101,7 +101,11 @@ public final class RunViews {
   private static WaitingFor withSentKey(RunState state, WaitingFor wait) {
     return wait.id()
         .filter(_ -> wait.kind().equals("outcome"))
-        .map(it -> wait.withIdempotencyKey(RestoreState.sentKey(state, it)))
+        .map(
+            it ->
+                RestoreState.isKeyUnknown(state, it)
+                    ? wait.withUnknownKey()
+                    : wait.withIdempotencyKey(RestoreState.sentKey(state, it)))
         .orElse(wait);
   }
 
@@ -179,7 +183,8 @@ public final class RunViews {
                   work.approval().expires(),
                   work.approval().title(),
                   LocalCallHolds.isHold(execution),
-                  Optional.empty()));
+                  Optional.empty(),
+                  false));
       case TaskState.Held work
           when work.reason() == HoldReason.Delay.FACTS && work.until().isEmpty() ->
           Stream.of();

@@ -186,6 +186,7 @@ class RestoreRulesTest {
     assertThat(play.sent()).isEmpty();
     assertThat(asked(play)).hasSize(1);
     assertThat(lastUnknown(play).code()).contains("restored");
+    assertThat(play.view().waitingFor().getFirst().keyUnknown()).isTrue();
     assertThat(asked(resolve(play, "failed"))).isEmpty();
   }
 
@@ -219,6 +220,8 @@ class RestoreRulesTest {
     RunSimulator play = resume(freeze(play(calls("failing")).start("{}")));
     assertThat(asked(play)).hasSize(1);
     assertThat(lastUnknown(play).code()).contains("restored");
+    assertThat(lastUnknown(play).why()).endsWith("idempotency key " + asked(play).getFirst());
+    assertThat(play.view().waitingFor().getFirst().keyUnknown()).isFalse();
     assertThat(asked(release(play))).as("the restore is not its only doubt").hasSize(1);
 
     String tasks = calls("keyed", "keyed");
@@ -321,8 +324,6 @@ class RestoreRulesTest {
     String tasks = calls("keyed", "probed", "asked", "look", "approved", "keyed");
     List<String> original = originalKeys(play(PAUSE + tasks));
     RunSimulator play = answer(answer(restored(tasks))).crash();
-    assertThat(lastUnknown(play).why()).endsWith(original.get(2));
-    assertThat(play.view().waitingFor().getFirst().idempotencyKey()).contains(original.get(2));
     answer(answer(approve(answer(resolve(play, "succeeded")))));
     assertThat(play.status()).isEqualTo(RunStatus.COMPLETED);
     assertThat(keys(play)).isEqualTo(Stream.of(0, 1, 3, 4, 5).map(original::get).toList());
@@ -334,10 +335,21 @@ class RestoreRulesTest {
     String key = originalKeys(play(PAUSE + calls(tool))).getFirst();
     RunSimulator play = resume(freeze(play(PAUSE + calls(tool)).start("{}")), false);
     assertThat(play.sent()).isEmpty();
-    assertThat(lastUnknown(play).why()).endsWith("probably with the idempotency key " + key);
+    assertThat(lastUnknown(play).why()).endsWith("by its arguments").doesNotContain(key);
+    assertThat(play.view().waitingFor().getFirst().keyUnknown()).isTrue();
+    assertThat(play.view().waitingFor().getFirst().idempotencyKey()).isEmpty();
 
     assertThat(keys(resume(play, true).pass(Duration.ZERO))).containsExactly(key);
     assertThat(answer(play).status()).isEqualTo(RunStatus.COMPLETED);
+  }
+
+  @Test
+  void aWriteThatIsNoLongerInDoubtShowsTheKeyThatItWasSentWith() {
+    RunSimulator play = resolve(restored(calls("asked")), "retry").crash();
+
+    assertThat(play.view().waitingFor().getFirst().keyUnknown()).isFalse();
+    assertThat(play.view().waitingFor().getFirst().idempotencyKey())
+        .contains(keys(play).getFirst());
   }
 
   @Test

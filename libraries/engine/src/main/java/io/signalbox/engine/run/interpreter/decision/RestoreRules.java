@@ -218,13 +218,11 @@ public record RestoreRules(DecisionContext context) {
     String key = RestoreState.sentKey(context.state(), call.key());
     return "the database was restored, and "
         + switch (findDoubt(execution, call).orElseThrow()) {
-          case SAME_KEYS ->
-              "the original may have made this call after the backup, "
-                  + (RestoreState.isCertain(context.state(), call.key()) ? "" : "probably ")
-                  + "with the idempotency key "
-                  + key;
-          case OTHER_KEYS ->
-              "the original may have made this call after the backup. Its idempotency key may differ, so look for the call by its arguments";
+          case SAME_KEYS, OTHER_KEYS ->
+              RestoreState.isKeyUnknown(context.state(), call.key())
+                  ? "the original may have made this call after the backup. Its idempotency key may differ, so look for the call by its arguments"
+                  : "the original may have made this call after the backup, with the idempotency key "
+                      + key;
           case COMPENSATION ->
               "the original may have completed this run or made this compensation after the backup. Resolve it with retry to send it, with succeeded if it has happened, or with failed to skip it";
         };
