@@ -24,7 +24,7 @@
   <build>
     <plugins>
       <!-- Bundles the console. Without Node.js, the script prints a notice and the console is omitted. -->
-      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version>
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version>
         <executions><execution><id>console</id><phase>process-classes</phase><goals><goal>exec</goal></goals>
           <configuration><executable>${project.basedir}/console/bundle</executable><arguments><argument>${project.build.directory}</argument><argument>${console.mode}</argument></arguments></configuration></execution></executions></plugin>
     </plugins>

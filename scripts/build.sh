@@ -22,15 +22,22 @@ need_node() { # Downloads Node.js if it is missing. Everything except the consol
   { download node >/dev/null && find_node; } || say "  Install Node.js $NODE_AT_LEAST or newer with npm, and the next start adds the console."
 }
 
+has_suitable_maven() { # Reads the version from the name of a jar, because asking Maven takes a second.
+  found=$(command -v mvn 2>/dev/null) || return 1
+  for jar in "$(dirname "$(follow_links "$found")")"/../lib/maven-core-3.?.*; do
+    [ ! -e "$jar" ] || return 1
+  done
+}
+
 find_maven() {
   if [ -n "${SIGNALBOX_MVN:-}" ]; then
     mvn=$SIGNALBOX_MVN
-  elif command -v mvn >/dev/null 2>&1; then
+  elif has_suitable_maven; then
     mvn=mvn
   elif [ -x "$home/mvnw" ]; then
     mvn=$home/mvnw
   else
-    fail "Maven is not installed, and $home/mvnw is missing." "Install Maven 3.8.7 or newer."
+    fail "Maven 3.10 is not installed, and $home/mvnw is missing." "Install Maven 3.10 or newer."
   fi
 }
 

@@ -26,7 +26,7 @@
           <includeTestScope>false</includeTestScope><skipNotDeployed>false</skipNotDeployed>
         </configuration>
         <executions><execution><id>bill-of-materials</id><phase>package</phase><goals><goal>makeBom</goal></goals></execution></executions></plugin>
-      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId><version>2.7.1</version>
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId><version>2.11.1</version>
         <configuration><acceptPomPackaging>true</acceptPomPackaging><includedScopes>compile,runtime</includedScopes><outputDirectory>${project.build.directory}</outputDirectory></configuration>
         <executions><execution><id>licences</id><phase>package</phase><goals><goal>add-third-party</goal></goals></execution></executions></plugin>
     </plugins>

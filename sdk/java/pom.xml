@@ -22,7 +22,7 @@
         <!-- Java 17 does not know the parent's options. -->
         <configuration><argLine>@{argLine} -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine></configuration></plugin>
       <!-- The installed POM stands alone, so that users do not need the gateway's POM. -->
-      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId><version>1.8.0</version>
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId><version>1.10.2</version>
         <configuration><outputDirectory>${project.build.directory}</outputDirectory><flattenedPomFilename>${project.build.finalName}.pom</flattenedPomFilename></configuration>
         <executions><execution><phase>package</phase><goals><goal>flatten</goal></goals></execution></executions></plugin>
     </plugins>

@@ -20,12 +20,12 @@
   </dependencies>
   <build>
     <plugins>
-      <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-      <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.14.1</version></plugin>
-      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version></plugin>
-      <plugin><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version>
+      <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+      <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
+      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version></plugin>
+      <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
         <configuration><archive><manifest><mainClass>shop.LangChain4jAgent</mainClass><addClasspath>true</addClasspath><classpathPrefix>dependency</classpathPrefix></manifest></archive></configuration></plugin>
-      <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version>
+      <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version>
         <executions><execution><goals><goal>copy-dependencies</goal></goals></execution></executions></plugin>
     </plugins>
   </build>

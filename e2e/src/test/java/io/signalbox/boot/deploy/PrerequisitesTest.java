@@ -107,6 +107,17 @@ class PrerequisitesTest {
     assertThat(launch("demo", 0)).endsWith("Java runs.");
   }
 
+  @ParameterizedTest
+  @CsvSource({"3.9.11, true", "3.x, true", "3.10.3, false", "4.0.0, false"})
+  void anOlderMavenIsReplacedByADownload(String version, boolean isReplaced) throws Exception {
+    installJava();
+    install("mvn");
+    write("lib/maven-core-" + version + ".jar", "");
+    write("bin/id", "echo 1000");
+
+    assertThat(launch("test", 1).getLast().contains("curl")).isEqualTo(isReplaced);
+  }
+
   private void installJava() throws IOException {
     write("jdk/bin/java", "echo Java runs.");
     write("jdk/bin/javac", "");
