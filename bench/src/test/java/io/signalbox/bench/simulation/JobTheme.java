@@ -146,14 +146,11 @@ final class JobTheme implements Theme {
     @Override
     public void handle(Step.Themed step, Consumer<Reply> replyTo) {
       Act act = ((JobStep) step).act();
-      if (act == Act.START) {
-        start();
-      } else if (act == Act.EDIT) {
-        cluster.openApprovals().forEach(this::edit);
-      } else if (act == Act.USE_EARLIER) {
-        cluster.openApprovals().forEach(this::useEarlier);
-      } else {
-        processes.forEach(SimulatedSdkProcess::kill);
+      switch (act) {
+        case START -> start();
+        case EDIT -> cluster.openApprovals().forEach(this::edit);
+        case USE_EARLIER -> cluster.openApprovals().forEach(this::useEarlier);
+        default -> processes.forEach(SimulatedSdkProcess::kill);
       }
       Runnable reply = () -> replyTo.accept(new Reply(Status.ACCEPTED, "", ""));
       if (act == Act.ABANDON) {
