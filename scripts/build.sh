@@ -2,7 +2,7 @@
 # Builds the programs of a source checkout whose sources have changed.
 # The launcher sources this file, and ShellCheck checks it as a part of the launcher.
 
-NODE_AT_LEAST=20
+NODE_AT_LEAST=26
 build_path=$PATH
 build_lock=$output/build.lock
 

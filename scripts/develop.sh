@@ -39,7 +39,7 @@ bench() {
   [ "${1:-}" = knowledge ] || [ "${1:-}" = costs ] || [ "${1:-}" = conversations ] || need_cache
   if [ "${1:-}" = console ]; then
     shift
-    find_node || fail "The console benchmark needs Node.js." "Install Node.js 20 or newer."
+    find_node || fail "The console benchmark needs Node.js." "Install Node.js 26 or newer."
     PATH=$build_path
     exec node "$home/http-api/console/journeys/measure.mjs" "$@"
   fi

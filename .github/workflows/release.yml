@@ -125,7 +125,7 @@ jobs:
       # Trusted publishing needs npm 11.5.1 or newer, which comes with this version.
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - name: Publish the TypeScript SDK
         run: |
           tar -xf files/signalbox-npm-*.tgz

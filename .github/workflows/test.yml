@@ -34,7 +34,7 @@ jobs:
       - name: Install the tools that the minimal image lacks
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends ca-certificates curl git procps python3-venv unzip xz-utils
+          apt-get install -y --no-install-recommends ca-certificates curl git libatomic1 procps python3-venv unzip xz-utils
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
@@ -43,7 +43,8 @@ jobs:
           persist-credentials: false
       - if: inputs.newest-clients
         run: |
-          apt-get install -y --no-install-recommends npm python3-pip
+          apt-get install -y --no-install-recommends python3-pip
+          PATH=$(scripts/download node linux-x86_64)/bin:$PATH
           python3 sdk/tests/newest_clients.py
           git diff --unified=0 -- '*requirements.txt' '*package.json'
       - run: xargs .ci/run <<<"$ARGUMENTS"

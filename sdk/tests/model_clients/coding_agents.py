@@ -23,14 +23,16 @@ def install() -> None:
     if stamp.exists() and stamp.read_text() == lock:
         return
     subprocess.run(["npm", "install", "--no-audit", "--no-fund", "--ignore-scripts"], cwd=INSTALLED, check=True, timeout=1800)
-    # These scripts only put the program for this platform in place. Gemini CLI needs a newer Node.js than the other tests.
+    # These scripts only put the program for this platform in place.
     for package, script in (
-        ("node", "installArchSpecificPackage.js"),
         ("@anthropic-ai/claude-code", "install.cjs"),
         ("opencode-ai", "postinstall.mjs"),
     ):
         subprocess.run(["node", script], cwd=INSTALLED / "node_modules" / package, check=True, timeout=TIMEOUT)
     subprocess.run(["npm", "rebuild", "--ignore-scripts"], cwd=INSTALLED, check=True, timeout=TIMEOUT)
+    # The agents get a minimal PATH, which may lack the installed Node.js.
+    (PROGRAMS / "node").unlink(missing_ok=True)
+    (PROGRAMS / "node").symlink_to(subprocess.check_output(["node", "-p", "process.execPath"], text=True, timeout=TIMEOUT).strip())
     stamp.write_text(lock)
 
 

@@ -89,7 +89,7 @@ final class SiteRoutes {
     String consoleNote =
         hasConsole
             ? "Open this address in a browser for its console."
-            : "It was built without its console, which needs Node.js 20 or newer; everything can be"
+            : "It was built without its console, which needs Node.js 26 or newer; everything can be"
                 + " done through its HTTP API.";
     return new String(resource("/io/signalbox/http/front.html"), StandardCharsets.UTF_8)
         .replace("{{console}}", consoleNote);

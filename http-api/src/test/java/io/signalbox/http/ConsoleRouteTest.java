@@ -138,7 +138,7 @@ class ConsoleRouteTest {
   @Test
   void withoutAConsoleTheFrontPageSaysWhy() {
     RequestRouter bare = router(new ConsoleRoute(ConsoleAssets.empty()));
-    assertThat(text(get(bare, "/", "Accept", BROWSER))).contains("Node.js 20");
+    assertThat(text(get(bare, "/", "Accept", BROWSER))).contains("Node.js 26");
     assertThatThrownBy(() -> get(bare, "/runs/1", "Accept", BROWSER))
         .isInstanceOf(ProblemException.class);
   }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ToolDownloadTest {
   private static final String JDK =
       "/jdk-25.0.5.1+2/OpenJDK25U-jdk_x64_linux_hotspot_25.0.5.1_2.tar.gz";
-  private static final String NODE = "/v22.23.4/node-v22.23.4-linux-x64.tar.gz";
+  private static final String NODE = "/v26.15.1/node-v26.15.1-linux-x64.tar.gz";
   private static final String MAVEN =
       """
       mkdir -p cluster-config/target/classes cluster-config/target/lib
@@ -67,12 +67,16 @@ class ToolDownloadTest {
     }
     write("pom.xml", "");
     write("bin/mvn", MAVEN);
-    write("bin/node", "echo v18.0.0");
+    write("bin/node", "echo v25.0.0");
     write("jdk/bin/java", "echo The downloaded Java runs.");
     write("jdk/lib/security/cacerts", "");
     write("node/bin/npm", "");
-    write("node/bin/node", "echo v22.23.4; [ \"$1\" = --version ] || touch \"$HOME/bundled\"");
+    write("node/bin/node", "echo v26.15.1; [ \"$1\" = --version ] || touch \"$HOME/bundled\"");
     jdkChecksum = publish("jdk", JDK);
+    pinNode();
+  }
+
+  private void pinNode() throws Exception {
     // The server also stands in for the makers' sites.
     write(
         "scripts/download",
@@ -126,6 +130,14 @@ class ToolDownloadTest {
   }
 
   @Test
+  void aNodeThatDoesNotRunIsNotKept() throws Exception {
+    write("node/bin/node", "exit 127");
+    pinNode();
+    assertThat(launch(url, 0)).contains("does not run", "libatomic1", "The console is omitted");
+    assertThat(home.resolve(".cache/signalbox")).isDirectoryNotContaining("glob:**/node-*");
+  }
+
+  @Test
   void onlyTheMakerCanSupplyAMissingChecksum() throws Exception {
     jdkChecksum = "";
     assertThat(launch(url, 1)).contains("Set SIGNALBOX_JDK_SHA256").doesNotContain("Downloading");
@@ -146,7 +158,7 @@ class ToolDownloadTest {
   @Test
   void installingNodeLaterAddsTheConsole() throws Exception {
     files.remove(NODE);
-    assertThat(launch(url, 0)).contains("Install Node.js 20", "The console is omitted");
+    assertThat(launch(url, 0)).contains("Install Node.js 26", "The console is omitted");
     assertThat(launch(url, 0)).doesNotContain("Built", "Downloading");
     assertThat(home.resolve("bundled")).doesNotExist();
 
