@@ -232,7 +232,7 @@ class McpServersJourney {
     List<String> line = new ArrayList<>();
     line.addAll(
         List.of(
-            NodeJsRunner.of("@modelcontextprotocol/inspector/cli/build/cli.js"),
+            NodeJsRunner.of("@modelcontextprotocol/inspector/clients/launcher/build/index.js"),
             "--cli",
             client.gateway() + "/mcp",
             "--header",
