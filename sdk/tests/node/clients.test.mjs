@@ -35,7 +35,7 @@ for (const baseURL of [`${url}/v1`, `${url}/jobs/node/v1`]) {
       const messages = [{ role: 'user', content: 'Hello' }]
       const first = streamText({ model, messages, onError: ({ error }) => assert.fail(error) })
       assert.equal((await all(first.textStream)).join(''), CLEAR)
-      const second = await generateText({ model, messages: [...messages, ...(await first.response).messages, ...messages] })
+      const second = await generateText({ model, messages: [...messages, ...(await first.responseMessages), ...messages] })
       assert.deepEqual([second.text, second.usage.totalTokens], [CLEAR, 100])
     }
     assert.deepEqual((await embed({ model: provider.embedding('e'), value: 'ab' })).embedding, [0.5, 2])
@@ -73,7 +73,7 @@ test('an approval is a request of the AI SDK, and the job waits for it', async (
     const paused = await work(it)
     const { approvalId } = (await paused.content).find(({ type }) => type === 'tool-approval-request')
     data(await admin.api.POST('/v1/approvals/{id}/decisions', { params: { path: { id: [...it.interrupted.values()][0] } }, body: { decision: 'approve' } }))
-    messages.push(...(await paused.response).messages, { role: 'tool', content: [{ type: 'tool-approval-response', approvalId, approved: true }] })
+    messages.push(...(await paused.responseMessages), { role: 'tool', content: [{ type: 'tool-approval-response', approvalId, approved: true }] })
   })
   assert.match(await job('vercel', async (it) => (await work(it)).text), /settled/)
   assert.equal((await all(admin.events('vercel.job'))).at(-1).type, 'workflow.completed')

@@ -243,7 +243,7 @@ describe('tasks', { concurrency: true, timeout: 120_000 * TIME_FACTOR }, () => {
     const name = unique()
     const stock = action('stock', ({ wanted }) => new Map([['has', wanted.has('a')], ['ids', new Map([[1, 2]])]]))
     assert.deepEqual(await task(name, () => stock({ wanted: new Set('a') })).run(name), { has: true, ids: [[1, 2]] })
-    assert.ok(warn.mock.calls.some((it) => /action stock has a Map/.test(it.arguments[0])))
+    assert.ok(warn.mock.calls.some((it) => /function stock has a Map/.test(it.arguments[0])))
   })
 
   test('a missing gateway is reported within seconds', { timeout: 15_000 * TIME_FACTOR }, async (context) => {
