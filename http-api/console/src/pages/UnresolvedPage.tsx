@@ -40,7 +40,11 @@ export default function UnresolvedPage() {
               wraps: true,
               show: (call) => <code>{withVisibleCodes(JSON.stringify(call.arguments) ?? '')}</code>,
             },
-            { name: 'Idempotency key', wraps: true, show: ({ idempotencyKey }) => (idempotencyKey ? <code>{idempotencyKey}</code> : 'Not known') },
+            {
+              name: 'Idempotency key',
+              wraps: true,
+              show: ({ idempotencyKey }) => (idempotencyKey ? <code>{idempotencyKey}</code> : 'Not known'),
+            },
             { name: 'Reason', wraps: true, show: ({ reason, code }) => reason ?? code.replaceAll('_', ' ') },
           ]}
         />
