@@ -19,9 +19,13 @@ run_tests() {
     --compatibility) check=compatibility ;;
     *) exec "$home/e2e/run-tests" "$@" ;;
   esac
-  python3 -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null || fail "$1 needs Python." "Install Python 3.11 or newer."
+  need_python "$1"
   shift
   exec python3 "$home/e2e/release/$check.py" "$@"
+}
+
+need_python() { # PURPOSE
+  python3 -c 'import sys; sys.exit(sys.version_info < (3, 15))' 2>/dev/null || fail "$1 needs Python." "Install Python 3.15 or newer."
 }
 
 package() {
@@ -45,7 +49,7 @@ bench() {
   fi
   if [ "${1:-}" = frameworks ] || [ "${1:-}" = tasks ]; then
     if [ "$1" = tasks ]; then script=waiting_tasks; else script=main; fi
-    command -v python3 >/dev/null 2>&1 || fail "The $1 benchmark needs Python." "Install Python 3.11 or newer."
+    need_python "The $1 benchmark"
     shift
     exec python3 -u "$home/bench/frameworks/$script.py" "$@"
   fi

@@ -55,6 +55,9 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - name: Build the archive, its optional parts and the SDKs
         run: |
           JAVA_HOME=$(scripts/download jdk "$PLATFORM") ./signalbox package --platform "$PLATFORM"

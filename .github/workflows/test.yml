@@ -23,8 +23,8 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     container:
-      # .ci/run installs its tools by the names of Debian's packages.
-      image: debian:12
+      # .ci/run installs its tools by the names of Debian 12's packages.
+      image: python:3.15-slim-bookworm
       # Tests kill processes, which need a reaper, and create network namespaces, which need privileges.
       options: --init --privileged --shm-size 1g
     env:
@@ -34,7 +34,7 @@ jobs:
       - name: Install the tools that the minimal image lacks
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends ca-certificates curl git procps python3-venv unzip xz-utils
+          apt-get install -y --no-install-recommends ca-certificates curl git procps unzip xz-utils
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
@@ -43,7 +43,7 @@ jobs:
           persist-credentials: false
       - if: inputs.newest-clients
         run: |
-          apt-get install -y --no-install-recommends npm python3-pip
+          apt-get install -y --no-install-recommends npm
           python3 sdk/tests/newest_clients.py
           git diff --unified=0 -- '*requirements.txt' '*package.json'
       - run: xargs .ci/run <<<"$ARGUMENTS"

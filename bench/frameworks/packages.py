@@ -1,5 +1,6 @@
 """Creates virtual environments in target/python. As a script, prints the interpreter for a folder's requirements.txt."""
 
+import os
 import subprocess
 import sys
 from pathlib import Path
@@ -20,16 +21,30 @@ QUIET = {
 }
 
 
-def uv(*arguments: str | Path) -> None:
+def uv(*arguments: str | Path, **environment: str) -> None:
     if not (MADE / "uv/bin/uv").exists():
-        subprocess.run([sys.executable, "-m", "pip", "install", "-qq", "--target", MADE / "uv", "uv==0.13.15"], check=True, timeout=600)
-    subprocess.run([MADE / "uv/bin/uv", "-q", *arguments], check=True, timeout=900)
+        subprocess.run([sys.executable, "-m", "pip", "install", "-qq", "--target", MADE / "uv", "uv==0.14.1"], check=True, timeout=600)
+    subprocess.run([MADE / "uv/bin/uv", "-q", *arguments], env={**os.environ, **environment}, check=True, timeout=900)
+
+
+def _create_environment(folder: Path, place: Path) -> None:
+    """Uses the running Python, unless the folder's packages need another one, which its .python-version names."""
+    pin = folder / ".python-version"
+    if not pin.exists():
+        uv("venv", "--allow-existing", "--python", sys.executable, place)
+        return
+    version = pin.read_text().strip()
+    try:
+        # pyenv offers only the version that is selected.
+        uv("venv", "--allow-existing", "--python", version, place, PYENV_VERSION=version)
+    except subprocess.CalledProcessError as error:
+        raise RuntimeError(f"The packages of {folder} need Python {version}. Install it, and put python{version} on the PATH.") from error
 
 
 def python(folder: Path, *more: str | Path) -> Path:
     """Returns an interpreter with the packages in the folder's requirements.txt."""
     place = MADE / folder.name
-    uv("venv", "--allow-existing", "--python", sys.executable, place)
+    _create_environment(folder, place)
     uv("pip", "install", "--python", place, "-r", folder / "requirements.txt", *more)
     return place / "bin/python"
 

@@ -69,7 +69,7 @@ def load(folder: Path, every: int) -> tuple[list[Recording], Counter[str]]:
                 continue
             try:
                 recordings.append(_recording(f"{file.relative_to(folder)}#{index}", address, *known, call))
-            except (ValueError, struct.error):
+            except ValueError, struct.error:
                 left_out["unreadable body"] += 1
     return recordings, left_out
 

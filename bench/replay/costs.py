@@ -199,7 +199,7 @@ def calculated(it: Recording, body: Json) -> float | None:
     try:
         own = price(body, model(it), web_searches=searches(it, body), storage_searches=len(tool_calls(body, "file_search_call")))
         return own + sum(price({"usage": turn}, turn.get("model") or model(it)) for turn in turns)
-    except (LookupError, ValueError):
+    except LookupError, ValueError:
         return None
 
 

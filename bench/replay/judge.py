@@ -136,7 +136,7 @@ def _decoded(data: str) -> str | None:
     """Returns the text of a text file, which a provider may get as text."""
     try:
         return base64.b64decode(data + "=" * (-len(data) % 4), validate=True).decode()
-    except (binascii.Error, ValueError):
+    except binascii.Error, ValueError:
         return None
 
 

@@ -27,7 +27,7 @@ def read_cases(reports: Iterable[Path]) -> list[Case]:
     for report in reports:
         try:
             cases += [_parse(it) for it in ElementTree.parse(report).iter("testcase")]
-        except (ElementTree.ParseError, FileNotFoundError):
+        except ElementTree.ParseError, FileNotFoundError:
             cases.append(Case(f"{report.name}, which is missing or incomplete", "failed"))
     return cases
 

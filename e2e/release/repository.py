@@ -42,7 +42,7 @@ class Commit:
     id: str
 
     @staticmethod
-    def head(repository: Path) -> "Commit":
+    def head(repository: Path) -> Commit:
         return Commit(repository, git(repository, "rev-parse", "HEAD").strip())
 
     @property
@@ -57,21 +57,21 @@ class Commit:
     def read(self, path: str) -> str:
         return _query(self.repository, "cat-file", "blob", f"{self.id}:{path}") if path in self.files else ""
 
-    def differences(self, other: "Commit") -> list[str]:
+    def differences(self, other: Commit) -> list[str]:
         paths = _query(self.repository, "diff-tree", "-r", "-z", "--name-only", other.id, self.id).split("\0")
         return [it for it in paths if it not in ("", SAVED_RECORD)]
 
-    def is_same(self, other: "Commit") -> bool:
+    def is_same(self, other: Commit) -> bool:
         """Returns whether both have the same files, apart from the saved record."""
         return self == other or (self._exists() and other._exists() and not self.differences(other))
 
     def _exists(self) -> bool:
         return bool(_query(self.repository, "rev-list", "--ignore-missing", "--max-count=1", self.id))
 
-    def descends_from(self, other: "Commit") -> bool:
+    def descends_from(self, other: Commit) -> bool:
         return other.id in _query(self.repository, "rev-list", self.id)
 
-    def commits_since(self, ancestor: "Commit") -> dict[str, str]:
+    def commits_since(self, ancestor: Commit) -> dict[str, str]:
         """Maps the commits that the ancestor lacks to their subjects, oldest first."""
         lines = _query(self.repository, "rev-list", "--reverse", "--no-commit-header", "--format=%H %s", f"{ancestor.id}..{self.id}")
         return {name: subject for name, _, subject in (it.partition(" ") for it in lines.split("\n") if it)}

@@ -56,7 +56,7 @@ class Project:
         self.commit({})
         return (self.home / SAVED_RECORD).read_text()
 
-    def clone(self) -> "Project":
+    def clone(self) -> Project:
         git(self.home.parent, "clone", "--no-local", self.home, "clone")
         return Project(self.home.with_name("clone"), self.root.with_name("clone-record"))
 

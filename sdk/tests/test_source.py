@@ -38,6 +38,8 @@ def test_the_python_is_formatted_linted_and_typed():
     for verb in (["check"], ["format", "--check"]):
         check(sys.executable, "-m", "ruff", *verb, "--no-cache", "--config", "sdk/ruff.toml", *PYTHON)
     check(sys.executable, "-m", "mypy", "--config-file", "sdk/mypy.ini", "--cache-dir", TYPE_CACHES / "mypy", *TYPED)
+    oldest = ("--python-version", "3.11", "--cache-dir", TYPE_CACHES / "mypy-sdk")
+    check(sys.executable, "-m", "mypy", "--config-file", "sdk/mypy.ini", *oldest, "sdk/python/src")
     # Each benchmark has its own main.py, so they cannot be checked together.
     check(
         sys.executable,

@@ -18,7 +18,7 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 from commands import TIME_FACTOR, TIMEOUT
 from gateway import Gateway
@@ -26,15 +26,13 @@ from packages import HOME
 
 from .bank import FINISHED, RECEIPT, Bank, Order
 
-T = TypeVar("T")
-
 PROGRAMS = Path(__file__).parent / "programs"
 INSIDE = ("before-effect", "after-effect")
 POINTS = ("before-function", "waiting", *INSIDE, "after-function")
 COMMENT = "The customer is a known fraud."
 
 
-def until(condition: Callable[[], T | None]) -> T:
+def until[T](condition: Callable[[], T | None]) -> T:
     end = time.monotonic() + 120 * TIME_FACTOR
     while not (found := condition()):
         assert time.monotonic() < end, "The awaited condition was never met."

@@ -28,7 +28,7 @@ class Parcel:
     due: date
 
 
-def send(self: object, account: Account, parcel: "Parcel", config: RunnableConfig, *days: date, cost: int = 1, **fees: Decimal) -> None: ...
+def send(self: object, account: Account, parcel: "Parcel", config: RunnableConfig, *days: date, cost: int = 1, **fees: Decimal) -> None: ...  # noqa: UP037
 
 
 @pytest.mark.parametrize("value", [Account(Owner="a"), Parcel({"b", "a"}, date.min), Decimal("1.10"), b"\xff", (1, "a"), None])

@@ -10,6 +10,7 @@ from typing import Annotated, Any, Union, get_args, get_origin, get_type_hints
 from pydantic import ConfigDict, PydanticUserError, TypeAdapter
 
 from .action_errors import loaded
+from .signatures import signature_of
 
 #: Frameworks pass these to a tool beside the model's arguments. They differ after a restart, and may contain secrets.
 _CONTEXTS = (
@@ -79,7 +80,7 @@ class FunctionTypes:
     """The codecs of a function's result and of its recorded parameters."""
 
     def __init__(self, function: Callable[..., Any], omit: Collection[str]) -> None:
-        self.signature = inspect.signature(function)
+        self.signature = signature_of(function)
         self.parameters: dict[str, Codec] = {}
         self._schemas: dict[tuple[str, ...], dict[str, Any] | None] = {}
         for index, (name, parameter) in enumerate(self.signature.parameters.items()):
@@ -126,7 +127,7 @@ def _codec(annotation: Any, remedy: str) -> Codec:
 
 def task_codecs(function: Callable[..., Any]) -> tuple[Codec, Codec]:
     """Returns the codecs of a task's input and output."""
-    signature = inspect.signature(function)
+    signature = signature_of(function)
     first = next(iter(signature.parameters.values()))
     remedy = f"The input or result of {function.__name__} cannot be stored as JSON. Use plain data, a dataclass or a Pydantic model."
     return _codec(_resolve(function, first.annotation), remedy), _codec(_resolve(function, signature.return_annotation), remedy)
@@ -161,7 +162,7 @@ class Arguments:
 
     def pass_to(self, callback: Callable[..., Any]) -> Any:
         """Calls a callback with the arguments that its parameters name."""
-        return callback(**{name: self.bound.arguments[name] for name in inspect.signature(callback).parameters})
+        return callback(**{name: self.bound.arguments[name] for name in signature_of(callback).parameters})
 
     def show(self, values: dict[str, Any]) -> None:
         if hidden := sorted(values.keys() & self.recorded.keys()):

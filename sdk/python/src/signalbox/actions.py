@@ -29,6 +29,7 @@ from .action_errors import (
 )
 from .calls import Call, Channel, current_node
 from .jobs import Job, current_job, declare, job
+from .signatures import signature_of
 from .wire import Offline, SignalboxError, complete
 
 if TYPE_CHECKING:
@@ -166,8 +167,8 @@ class _Action:
         for option in ("approvers", "omit", "identity", "clean_failures"):
             if not isinstance(options.get(option, []), list | tuple):
                 raise TypeError(f"The option {option} of {self.name} must be a list, not {options[option]!r}.")
-        named = [name for it in ("show", "key") if it in options for name in inspect.signature(options[it]).parameters]
-        if unknown := sorted({*named, *options.get("omit", [])} - inspect.signature(self.function).parameters.keys()):
+        named = [name for it in ("show", "key") if it in options for name in signature_of(options[it]).parameters]
+        if unknown := sorted({*named, *options.get("omit", [])} - signature_of(self.function).parameters.keys()):
             raise TypeError(f"{self.name} has no parameter {', '.join(unknown)}, which omit, show or key names.")
 
     @cached_property

@@ -20,6 +20,7 @@ from .client import ENDED, AsyncClient, Client
 from .jobs import ambient, current_job, job
 from .models import JobTask, WaitingFor
 from .replays import Replay
+from .signatures import signature_of
 from .wire import Offline, SignalboxError, active_replay, complete, segment
 
 if TYPE_CHECKING:
@@ -121,7 +122,7 @@ class BaseTask:
         if (policy := options.get("concurrency_policy", "queue")) not in ("queue", "skip", "replace"):
             raise TypeError(f'The task {self.name} has the concurrency_policy {policy!r}. Use "queue", "skip" or "replace".')
         try:
-            inspect.signature(function).bind(None)
+            signature_of(function).bind(None)
         except TypeError:
             raise TypeError(f"The task {self.name} must take one argument. Put several values into a dataclass or a model.") from None
 
