@@ -54,6 +54,13 @@ final class ScimPatch {
         value.forEachEntry((name, it) -> change(result, pathOf(schema, name, it), operation, it));
       }
     }
+    for (ScimAttribute attribute : schema.children()) {
+      if (attribute.is(Trait.IDENTIFYING) && !result.has(attribute.name())) {
+        throw ScimResponses.badRequest(
+            "mutability",
+            "The attribute " + attribute.name() + " is required. Replace it instead.");
+      }
+    }
     return schema.normalizeObject(result);
   }
 

@@ -119,5 +119,7 @@ class ScimPatchTest {
         .isEqualTo("invalidValue");
     assertThat(errorType(() -> patch(Kind.USER, "{op: replace, path: id, value: x}")))
         .isEqualTo("mutability");
+    assertThat(errorType(() -> patch(Kind.USER, "{op: remove, path: userName}")))
+        .isEqualTo("mutability");
   }
 }
