@@ -111,8 +111,10 @@ class PrerequisitesTest {
   @CsvSource({"3.9.11, true", "3.x, true", "3.10.3, false", "4.0.0, false"})
   void anOlderMavenIsReplacedByADownload(String version, boolean isReplaced) throws Exception {
     installJava();
-    install("mvn");
-    write("lib/maven-core-" + version + ".jar", "");
+    write("maven/bin/mvn", "");
+    write("maven/lib/maven-core-" + version + ".jar", "");
+    Files.createSymbolicLink(home.resolve("bin/mvn"), home.resolve("maven/bin/mvn"));
+    Files.createSymbolicLink(home.resolve("bin/readlink"), find("readlink"));
     write("bin/id", "echo 1000");
 
     assertThat(launch("test", 1).getLast().contains("curl")).isEqualTo(isReplaced);
