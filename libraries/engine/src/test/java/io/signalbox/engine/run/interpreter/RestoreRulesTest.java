@@ -1,31 +1,39 @@
 package io.signalbox.engine.run.interpreter;
 
+import static io.signalbox.engine.run.interpreter.RestoreScenario.CHILD;
+import static io.signalbox.engine.run.interpreter.RestoreScenario.PAUSE;
+import static io.signalbox.engine.run.interpreter.RestoreScenario.answer;
+import static io.signalbox.engine.run.interpreter.RestoreScenario.asked;
+import static io.signalbox.engine.run.interpreter.RestoreScenario.calls;
+import static io.signalbox.engine.run.interpreter.RestoreScenario.control;
+import static io.signalbox.engine.run.interpreter.RestoreScenario.effects;
+import static io.signalbox.engine.run.interpreter.RestoreScenario.freeze;
+import static io.signalbox.engine.run.interpreter.RestoreScenario.keys;
+import static io.signalbox.engine.run.interpreter.RestoreScenario.lastUnknown;
+import static io.signalbox.engine.run.interpreter.RestoreScenario.originalKeys;
+import static io.signalbox.engine.run.interpreter.RestoreScenario.play;
+import static io.signalbox.engine.run.interpreter.RestoreScenario.release;
+import static io.signalbox.engine.run.interpreter.RestoreScenario.reserved;
+import static io.signalbox.engine.run.interpreter.RestoreScenario.resolve;
+import static io.signalbox.engine.run.interpreter.RestoreScenario.restored;
+import static io.signalbox.engine.run.interpreter.RestoreScenario.resume;
+import static io.signalbox.engine.run.interpreter.RestoreScenario.startNew;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.engine.run.effect.RunEffectDeriver;
 import io.signalbox.engine.run.interpreter.decision.RunInput;
-import io.signalbox.engine.run.snapshot.RunSnapshot;
 import io.signalbox.engine.run.state.RunEffect;
 import io.signalbox.engine.run.state.RunViews;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
-import io.signalbox.protocol.freeze.CopyFreeze;
-import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.quota.TenantLimits;
-import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RestoreDoubt;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
-import io.signalbox.protocol.run.StartRun;
-import io.signalbox.protocol.tool.OnUnknownOutcome;
-import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -34,127 +42,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restored run repeats no write, and undoes none, unless a person has decided so. */
 class RestoreRulesTest {
-  private static final String PAUSE = "- pause: {wait: PT1M}\n";
-  private static final String RESERVE =
-      """
-      - reserve:
-          call: tool
-          with: {tool: keyed}
-          metadata: {signalbox: {compensate: [{undo: {call: tool, with: {tool: keyed}}}]}}
-      """;
-  private static final String CHILD =
-      "- sub: {run: {workflow: {namespace: ns, name: child, version: latest}}}\n";
-
-  /** Returns one task for each of these tools. */
-  private static String calls(String... tools) {
-    var tasks = new StringBuilder();
-    for (int i = 0; i < tools.length; i++) {
-      tasks.append("- t%d: {call: tool, with: {tool: %s}}\n".formatted(i, tools[i]));
-    }
-    return tasks.toString();
-  }
-
-  private static RunSimulator play(String tasks) {
-    return RunSimulator.of(tasks)
-        .tool("asked", OnUnknownOutcome.ASK)
-        .tool("failing", OnUnknownOutcome.FAIL)
-        .tool("keyed", OnUnknownOutcome.IDEMPOTENT)
-        .tool("probed", OnUnknownOutcome.PROBE)
-        .tool("approved", OnUnknownOutcome.IDEMPOTENT, "role:officer")
-        .tool("look", ToolRisk.READ, OnUnknownOutcome.IDEMPOTENT)
-        .agent("clerk", "keyed");
-  }
-
-  /** Returns a run that was backed up in a pause, and whose copy is resumed an hour later. */
-  private static RunSimulator restored(String tasks) {
-    return resume(freeze(play(PAUSE + tasks).start("{}")));
-  }
-
-  private static RunSimulator freeze(RunSimulator play) {
-    play.now = play.now.plus(Duration.ofHours(1));
-    var copy = new Freeze(CopyFreeze.FREEZE_ID, Freeze.EVERYTHING, "", "copy", "system", play.now);
-    play.limits = new TenantLimits(List.of(), List.of(copy), Optional.of(play.now), false);
-    play.effects.clear();
-    return play.crash().pass(Duration.ZERO);
-  }
-
-  private static RunSimulator resume(RunSimulator play) {
-    return resume(play, true);
-  }
-
-  private static RunSimulator resume(RunSimulator play, boolean trustsKeys) {
-    play.limits = new TenantLimits(List.of(), List.of(), play.rules().restoredAt(), trustsKeys);
-    return play.pass(Duration.ofSeconds(1));
-  }
-
-  private static RunSimulator release(RunSimulator play) {
-    play.limits = TenantLimits.NONE;
-    return play.crash().pass(Duration.ofSeconds(1));
-  }
-
-  private static RunSimulator answer(RunSimulator play) {
-    return play.succeed(play.lastSent().key(), play.lastSent().attempt(), "{}");
-  }
-
-  private static RunSimulator findNothing(RunSimulator play) {
-    Perform probe = play.lastSent();
-    assertThat(probe.mode()).isEqualTo(Perform.Mode.PROBE);
-    return play.give(new RunInput.Performed(probe.key(), probe.attempt(), new Outcome.Absent()));
-  }
-
-  private static RunSimulator resolve(RunSimulator play, String outcome) {
-    Optional<String> call = asked(play).stream().findFirst();
-    return play.give(
-        new RunInput.Resolved("/do", call, outcome, Optional.empty(), "seen", "user:op"));
-  }
-
-  private static RunSimulator control(RunSimulator play, Verb verb) {
-    return play.give(new RunInput.Control(verb, "user:op", Optional.empty(), Optional.empty()));
-  }
-
-  private static RunSimulator approve(RunSimulator play) {
-    String approval = play.view().awaited("approval").findFirst().orElseThrow();
-    return play.decide(approval, "approve", "user:olga", "officer");
-  }
-
-  private static List<String> asked(RunSimulator play) {
-    return play.view().awaited("outcome").toList();
-  }
-
-  private static List<String> keys(RunSimulator play) {
-    return play.sent().stream().map(Perform::idempotencyKey).toList();
-  }
-
-  /** Returns the keys that the run sends if nothing is restored. */
-  private static List<String> originalKeys(RunSimulator play) {
-    if (play.start("{}").sent().isEmpty()) {
-      play.pass(Duration.ofMinutes(1));
-    }
-    while (!play.status().ended()) {
-      var _ = play.view().awaited("approval").findAny().isPresent() ? approve(play) : answer(play);
-    }
-    return keys(play);
-  }
-
-  private static RunEvent.CallUnknown lastUnknown(RunSimulator play) {
-    return play.facts(RunEvent.CallUnknown.class).getLast();
-  }
-
-  private static <T> Stream<T> effects(RunSimulator play, Class<T> type) {
-    return play.effects.stream().filter(type::isInstance).map(type::cast);
-  }
-
-  private static RunSimulator startNew(String tasks, Optional<RestoreDoubt> doubt, boolean isCopy) {
-    RunSimulator play = play(tasks);
-    Optional<Instant> foundAt = Optional.of(play.now.minusSeconds(1)).filter(_ -> isCopy);
-    play.limits = new TenantLimits(List.of(), List.of(), foundAt, true);
-    var definition = play.definition();
-    var order =
-        new StartRun(
-            definition.ref(), definition.digest(), RunSimulator.json("{}"), Map.of(), "u", false);
-    return play.give(new RunInput.Start(order.inheriting(doubt), RunSimulator.TAG));
-  }
-
   // Which writes are in doubt
 
   @ParameterizedTest
@@ -317,162 +204,6 @@ class RestoreRulesTest {
     assertThat(asked(play.atLevel(13).pass(Duration.ofMinutes(2)))).hasSize(1);
   }
 
-  // Keys
-
-  @Test
-  void aSequenceSettlesItselfUnderTheKeysOfTheOriginal() {
-    String tasks = calls("keyed", "probed", "asked", "look", "approved", "keyed");
-    List<String> original = originalKeys(play(PAUSE + tasks));
-    RunSimulator play = answer(answer(restored(tasks))).crash();
-    answer(answer(approve(answer(resolve(play, "succeeded")))));
-    assertThat(play.status()).isEqualTo(RunStatus.COMPLETED);
-    assertThat(keys(play)).isEqualTo(Stream.of(0, 1, 3, 4, 5).map(original::get).toList());
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"keyed", "probed"})
-  void aProbableKeySettlesAWriteOnlyOnceAnOperatorTrustsIt(String tool) {
-    String key = originalKeys(play(PAUSE + calls(tool))).getFirst();
-    RunSimulator play = resume(freeze(play(PAUSE + calls(tool)).start("{}")), false);
-    assertThat(play.sent()).isEmpty();
-    assertThat(lastUnknown(play).why()).endsWith("by its arguments").doesNotContain(key);
-    assertThat(play.view().waitingFor().getFirst().keyUnknown()).isTrue();
-    assertThat(play.view().waitingFor().getFirst().idempotencyKey()).isEmpty();
-
-    assertThat(keys(resume(play, true).pass(Duration.ZERO))).containsExactly(key);
-    assertThat(answer(play).status()).isEqualTo(RunStatus.COMPLETED);
-  }
-
-  @Test
-  void aWriteThatIsNoLongerInDoubtShowsTheKeyThatItWasSentWith() {
-    RunSimulator play = resolve(restored(calls("asked")), "retry").crash();
-
-    assertThat(play.view().waitingFor().getFirst().keyUnknown()).isFalse();
-    assertThat(play.view().waitingFor().getFirst().idempotencyKey())
-        .contains(keys(play).getFirst());
-  }
-
-  @Test
-  void aKeyFromBeforeTheBackupSettlesAWriteWithoutTrust() {
-    for (String tool : List.of("keyed", "probed")) {
-      RunSimulator inFlight = resume(freeze(play(calls(tool)).start("{}")), false);
-      assertThat(keys(inFlight)).isEqualTo(originalKeys(play(calls(tool))));
-    }
-    RunSimulator waiting = resume(freeze(play(calls("approved")).start("{}")), false);
-    assertThat(keys(approve(waiting))).isEqualTo(originalKeys(play(calls("approved"))));
-  }
-
-  @Test
-  void aWriteThatHasNotHappenedGivesUpItsProbableKey() {
-    String tasks = calls("keyed", "keyed");
-    RunSimulator play = resume(freeze(play(PAUSE + tasks).start("{}")), false);
-
-    answer(resolve(play, "retry"));
-
-    assertThat(keys(play))
-        .hasSize(2)
-        .doesNotContainAnyElementsOf(originalKeys(play(PAUSE + tasks)));
-  }
-
-  @Test
-  void aWriteThatTheCopyHasSentKeepsItsKey() {
-    RunSimulator play = restored(calls("keyed"));
-    for (int i = 0; i < 20 && asked(play).isEmpty(); i++) {
-      play.crash().pass(Duration.ofMinutes(2));
-    }
-    int attempts = play.sent().size();
-
-    resolve(play, "retry");
-
-    assertThat(keys(play)).hasSize(attempts + 1).containsOnly(keys(play).getFirst());
-  }
-
-  @Test
-  void theKeysAfterAnAbsentWriteMoveAlthoughItsOwnIsCertain() {
-    String tasks = calls("asked", "keyed");
-    List<String> original = originalKeys(play(tasks));
-    RunSimulator play = resume(freeze(play(tasks).start("{}")), false);
-
-    answer(resolve(play, "retry"));
-
-    assertThat(keys(play)).hasSize(2).startsWith(original.getFirst());
-    assertThat(keys(play).getLast()).isNotIn(original);
-  }
-
-  @Test
-  void aHeldCompensationGetsAnUnusedKeyAfterTheRelease() {
-    RunSimulator play = release(control(reserved(PAUSE), Verb.CANCEL));
-
-    resolve(play, "retry").crash();
-
-    assertThat(keys(play)).hasSize(2).containsOnly(keys(play).getFirst());
-    assertThat(keys(play).getFirst()).matches(".*-\\d{16}");
-  }
-
-  @Test
-  void aSnapshotKeepsTheDoubtAndTheKeys() throws Exception {
-    RunSimulator play = restored(calls("asked", "keyed"));
-    for (var state : List.of(play.state, resolve(play, "retry").state)) {
-      var snapshot = RunSnapshot.of(state, "head", false);
-      assertThat(StoredSnapshots.read(StoredSnapshots.write(snapshot))).isEqualTo(snapshot);
-    }
-  }
-
-  @Test
-  void aLostAnswerInTheCopyShiftsNoKey() {
-    String tasks = calls("keyed", "keyed");
-    RunSimulator play = answer(restored(tasks).crash());
-    assertThat(keys(play).stream().distinct()).isEqualTo(originalKeys(play(PAUSE + tasks)));
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "- f: {fork: {branches: [{a: {set: {n: 1}}}, {b: {set: {n: 1}}}]}}\n",
-        "- t: {try: [{a: {set: {n: 1}}}], catch: {}}\n",
-        "- s: {if: '${ now > 0 }', set: {n: 1}}\n",
-        "- r: {call: tool, with: {tool: look}}\n- s: {if: '${ .paid }', set: {n: 1}}\n"
-      })
-  void aPersonResolvesAWriteWhoseKeyMayDiffer(String before) {
-    RunSimulator play = restored(before + calls("keyed"));
-    if (!play.sent().isEmpty()) {
-      answer(play);
-    }
-    assertThat(asked(play)).hasSize(1);
-    assertThat(lastUnknown(play).why()).contains("may differ");
-  }
-
-  @Test
-  void offTheOriginalsCourseAWriteGetsAKeyThatTheOriginalCannotHaveUsed() {
-    String tasks = "- t: {try: [{a: {set: {n: 1}}}], catch: {}}\n" + calls("keyed");
-    List<String> original = originalKeys(play(PAUSE + tasks));
-
-    RunSimulator play = resolve(restored(tasks), "retry");
-    release(play);
-
-    assertThat(keys(play)).hasSize(2).doesNotContainAnyElementsOf(original);
-    assertThat(keys(play).getLast()).isEqualTo(keys(play).getFirst());
-    assertThat(keys(release(freeze(play(PAUSE + tasks).start("{}"))))).isEqualTo(original);
-  }
-
-  @Test
-  void aConditionOnDataFromBeforeTheBackupKeepsTheKeys() {
-    String tasks = "- s: {if: '${ .paid }', set: {n: 1}}\n" + calls("keyed");
-    assertThat(keys(restored(tasks))).isEqualTo(originalKeys(play(PAUSE + tasks)));
-  }
-
-  @Test
-  void aProbeLooksBackToTheBackupAndWaitsForTheOriginalsLastRequest() {
-    RunSimulator play = restored(calls("probed", "asked"));
-    Instant pausedAt = play.view().startedAt();
-    assertThat(play.lastSent().restored().orElseThrow().since()).contains(pausedAt);
-    assertThat(findNothing(play).sent()).hasSize(1);
-    findNothing(play.pass(Duration.ofSeconds(10)));
-    assertThat(play.lastSent().mode()).isEqualTo(Perform.Mode.SEND);
-    assertThat(asked(answer(play))).isEmpty();
-    assertThat(keys(play)).startsWith(originalKeys(play(PAUSE + calls("probed"))).getFirst());
-  }
-
   // The end of the doubt
 
   @Test
@@ -567,10 +298,6 @@ class RestoreRulesTest {
   }
 
   // Compensations
-
-  private static RunSimulator reserved(String tasks) {
-    return freeze(answer(play(RESERVE + tasks).start("{}")));
-  }
 
   @ParameterizedTest
   @ValueSource(strings = {"retry", "succeeded", "failed"})
