@@ -24,7 +24,8 @@ need_node() { # Downloads Node.js if it is missing. Everything except the consol
 
 has_suitable_maven() { # Reads the version from the name of a jar, because asking Maven takes a second.
   found=$(command -v mvn 2>/dev/null) || return 1
-  for jar in "$(dirname "$(follow_links "$found")")"/../lib/maven-core-3.?.*; do
+  found=$(dirname "$(follow_links "$found")")/..
+  for jar in "$found"/lib/maven-core-3.?.* "$found"/libexec/lib/maven-core-3.?.*; do
     [ ! -e "$jar" ] || return 1
   done
 }

@@ -99,6 +99,7 @@ function trackCall(event: HistoryEvent, calls: Map<string, Call>, keys: Map<unkn
   if (!call) return
   call.state = callStateOf(event) ?? call.state
   const outcome = data.outcome as { result?: unknown; detail?: string } | string | undefined
+  if (data.code === 'restored') call.idempotencyKey = undefined
   if (type === 'tool.unknown' && !outcome) call.fault = String(data.why ?? '')
   else if (type === 'tool.resolved') Object.assign(call, { by: String(data.by), fault: String(data.reason ?? '') })
   else if (typeof outcome === 'object') Object.assign(call, { ended: time, answer: outcome.result, fault: outcome.detail })

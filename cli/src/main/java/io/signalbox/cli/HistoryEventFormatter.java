@@ -84,7 +84,14 @@ public final class HistoryEventFormatter {
   }
 
   private static String unknownOutcomeDetails(JsonNode data) {
-    return JsonText.fill(data, "{why}; policy {policy}, key %s", shortKey(data));
+    return isRestored(data)
+        ? JsonText.fill(data, "the original may have made it before the restore; policy {policy}")
+        : JsonText.fill(data, "{why}; policy {policy}, key %s", shortKey(data));
+  }
+
+  /** The original of a restored database may have used another key, so none is shown. */
+  private static boolean isRestored(JsonNode data) {
+    return data.path("code").asText().equals("restored");
   }
 
   /**
@@ -92,11 +99,14 @@ public final class HistoryEventFormatter {
    * already knows.
    */
   private static String shortKey(JsonNode data) {
-    String key = data.path("key").asText();
+    String key = data.path("idempotencyKey").asText(data.path("key").asText());
     return "…" + key.substring(Math.max(0, key.lastIndexOf('-')));
   }
 
   private static String callDetails(JsonNode data) {
+    if (isRestored(data)) {
+      return "→ " + data.path("target").asText() + ", not sent after the restore";
+    }
     int attempt = data.path("attempt").asInt(1);
     String retryNote = attempt > 1 ? ", attempt " + attempt + ": " + data.path("why").asText() : "";
     return "→ " + data.path("target").asText() + ", key " + shortKey(data) + retryNote;

@@ -67,7 +67,7 @@ final class ResolutionList {
                   : "has the unknown outcome \"" + parts[1] + "\"";
       throw CliException.local(
           "Line %d %s, so nothing was resolved: %s".formatted(number, fault, text),
-          "Write a key or a run, a space or a tab, then succeeded, failed or retry, and optionally a JSON result. Leave out a header line.");
+          "Write the ID of a call or a run, a space or a tab, then succeeded, failed or retry, and optionally a JSON result. Leave out a header line.");
     }
     if (parts.length == 3 && parts[2].matches("\"[^\"\\\\]*\"\".+")) {
       throw CliException.local(

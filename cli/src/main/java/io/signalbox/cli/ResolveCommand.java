@@ -54,7 +54,7 @@ final class ResolveCommand extends ServerCommand {
       names = "--from",
       paramLabel = "FILE",
       description =
-          "Resolve many calls. Each line has a key or a run, an outcome, and optionally a JSON result.")
+          "Resolve many calls. Each line has the ID of a call or a run, an outcome, and optionally a JSON result.")
   private Optional<String> from = Optional.empty();
 
   @Option(names = "--dry-run", description = "With --from, only show what would be resolved.")

@@ -17,6 +17,17 @@ class HistoryEventFormatterTest {
   }
 
   @Test
+  void aRestoredWriteShowsAKeyOnlyOnceItIsSent() {
+    String call = "{\"target\": \"pay\", \"key\": \"r1-7\", \"policy\": \"ask\", %s}";
+    String unsent = call.formatted("\"code\": \"restored\"");
+
+    assertThat(said("tool.called", unsent)).isEqualTo("→ pay, not sent after the restore");
+    assertThat(said("tool.unknown", unsent)).contains("restore").doesNotContain("-7");
+    assertThat(said("tool.called", call.formatted("\"idempotencyKey\": \"r1-6\"")))
+        .isEqualTo("→ pay, key …-6");
+  }
+
+  @Test
   void aCallThatAProbeSettledIsMarked() {
     assertThat(
             said(

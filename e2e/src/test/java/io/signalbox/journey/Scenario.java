@@ -74,7 +74,7 @@ record Scenario(Path file, String name, List<Step> steps) {
     document.getFeature().stream()
         .flatMap(feature -> feature.getChildren().stream())
         .flatMap(Scenario::steps)
-        .forEach(step -> lines.put(step.getId(), step.getLocation().getLine().longValue()));
+        .forEach(step -> lines.put(step.getId(), step.getLocation().getLine()));
     return lines;
   }
 

@@ -6225,7 +6225,7 @@ components:
       properties:
         kind: {enum: [approval, event, timer, outcome, run, quota, freeze, connection, confirmation, client, caller, queue]}
         task: {type: string, format: json-pointer}
-        id: {type: string, description: "The ID of the approval, subscription, child run or rule. In a queue, it is the run directly ahead. For an unknown outcome, it is the idempotency key of the call. For a connection, it is `connection:SERVER/PRINCIPAL`."}
+        id: {type: string, description: "The ID of the approval, subscription, child run or rule. In a queue, it is the run directly ahead. For an unknown outcome, it is the idempotency key of the call, unless `idempotencyKey` or `keyUnknown` is set. For a connection, it is `connection:SERVER/PRINCIPAL`."}
         until: {type: string, format: date-time}
         what: {type: string}
         local: {type: boolean, description: True for the approval of a tool call that the client executes itself.}

@@ -142,7 +142,7 @@ final class DiagnosisMessages {
 
   /** Returns the remedy for a write that the original of a restored database may have made. */
   static String resolutionAfterRestore(String run, String call) {
-    return "The database was restored, so check in the external system whether a call with these arguments was made after the backup."
+    return "The database was restored, so check in the external system whether the call was made after the backup. `signalbox runs unresolved` shows the arguments to look for."
         + " If it was, run `signalbox runs resolve %s succeeded --call %s --reason \"I checked it.\"`,"
             .formatted(run, call)
         + " and add `--result JSON` if its result is needed."

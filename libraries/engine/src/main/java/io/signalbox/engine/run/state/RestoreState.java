@@ -129,7 +129,7 @@ public record RestoreState(
             .map(
                 it ->
                     it.work() instanceof TaskState.Abandoned abandoned
-                        ? Optional.of(RestoreDoubt.SAME_KEYS)
+                        ? Optional.of(RestoreDoubt.OTHER_KEYS)
                             .filter(_ -> restore.doubted.containsKey(abandoned.id()))
                         : findDoubt(state, it, key))
             .flatMap(Optional::stream)

@@ -22,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.signalbox.engine.run.snapshot.RunSnapshot;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand.Verb;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,6 +53,7 @@ class RestoredKeysTest {
     assertThat(lastUnknown(play).why()).endsWith("by its arguments").doesNotContain(key);
     assertThat(play.view().waitingFor().getFirst().keyUnknown()).isTrue();
     assertThat(play.view().waitingFor().getFirst().idempotencyKey()).isEmpty();
+    assertThat(play.facts(RunEvent.CallDispatched.class).getLast().idempotencyKey()).isEmpty();
 
     assertThat(keys(resume(play, true).pass(Duration.ZERO))).containsExactly(key);
     assertThat(answer(play).status()).isEqualTo(RunStatus.COMPLETED);

@@ -431,6 +431,8 @@ public record CallGate(
             call.cleared(),
             past.flatMap(Continuation::code),
             Optional.of(RestoreState.sentKey(context.state(), call.key()))
-                .filter(it -> !it.equals(call.key()))));
+                .filter(it -> !it.equals(call.key()))
+                .filter(
+                    _ -> !past.flatMap(Continuation::code).equals(ErrorCode.RESTORED.asField()))));
   }
 }
