@@ -304,11 +304,12 @@ class LauncherJourney {
     javaOptions = options;
     launch("start");
     launch("stop");
-    String started = Files.readAllLines(folder.resolve("commands")).getFirst();
+    String started = Files.readString(folder.resolve("commands"));
     writeScript(folder.resolve("runtime/bin/java"), "#!/bin/sh\necho \"$*\"");
 
     for (String command : List.of(started, launch("serve").text())) {
-      assertThat(command.split(" ", -1))
+      assertThat(command.split("\\s", -1))
+          .as(command)
           .filteredOn(it -> it.matches("-XX:\\+Use\\w+GC"))
           .containsExactly("-XX:+Use" + collector + "GC");
     }
