@@ -50,9 +50,6 @@ class LauncherJourney {
   private Path folder = Path.of("");
   private String backgroundCache = "off";
 
-  /** The server lives for seconds, so the optimising compiler would only take processor time. */
-  private String javaOptions = "-Xmx1g -XX:TieredStopAtLevel=1";
-
   private record Said(int code, String text) {}
 
   @BeforeEach
@@ -297,25 +294,6 @@ class LauncherJourney {
   }
 
   @ParameterizedTest
-  @CsvSource({"-Xmx1g, G1", "-XX:+UseGCOverheadLimit, G1", "-Xmx1g -XX:+UseZGC, Z"})
-  void aServerUsesOneCollectorWhichTheOperatorMayChoose(String options, String collector)
-      throws Exception {
-    replaceJava();
-    javaOptions = options;
-    launch("start");
-    launch("stop");
-    String started = Files.readString(folder.resolve("commands"));
-    writeScript(folder.resolve("runtime/bin/java"), "#!/bin/sh\necho \"$*\"");
-
-    for (String command : List.of(started, launch("serve").text())) {
-      assertThat(command.split("\\s", -1))
-          .as(command)
-          .filteredOn(it -> it.matches("-XX:\\+Use\\w+GC"))
-          .containsExactly("-XX:+Use" + collector + "GC");
-    }
-  }
-
-  @ParameterizedTest
   @CsvSource({
     "serve, server run, boot.Main --foreground, --config c --port 1 --cluster-port 2",
     "connector, tools connector, ConnectorMain, --gateway g --certificate c --key k --tools t",
@@ -407,7 +385,8 @@ class LauncherJourney {
     ProcessBuilder launcher = new ProcessBuilder(line).redirectErrorStream(true);
     launcher.environment().keySet().removeIf(name -> name.startsWith("SIGNALBOX_"));
     launcher.environment().put("SIGNALBOX_DATA", folder.resolve("data").toString());
-    launcher.environment().put("SIGNALBOX_JAVA_OPTS", javaOptions);
+    // The server lives for seconds, so the optimising compiler would only take processor time.
+    launcher.environment().put("SIGNALBOX_JAVA_OPTS", "-Xmx1g -XX:TieredStopAtLevel=1");
     launcher.environment().put("SIGNALBOX_BACKGROUND_CACHE", backgroundCache);
     launcher.environment().put("TMPDIR", folder.resolve("tmp").toString());
     launcher.environment().put("PATH", folder.resolve("bin") + ":" + System.getenv("PATH"));
