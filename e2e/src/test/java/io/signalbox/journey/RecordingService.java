@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -19,6 +20,8 @@ import java.util.concurrent.Executors;
 
 /** An external service on loopback that records every request. */
 final class RecordingService implements AutoCloseable {
+  private static final Set<Integer> USED_PORTS = ConcurrentHashMap.newKeySet();
+
   private final HttpServer server;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Map<String, Behaviour> behaviours = new ConcurrentHashMap<>();
@@ -63,8 +66,18 @@ final class RecordingService implements AutoCloseable {
     server.start();
   }
 
+  /**
+   * Opens a service on a port that no earlier one has had. The tests of a class share a gateway, in
+   * which the tools of an earlier test still reserve their origin, and still send to it.
+   */
   static RecordingService open() throws IOException {
-    return new RecordingService(0);
+    while (true) {
+      RecordingService service = new RecordingService(0);
+      if (USED_PORTS.add(service.port())) {
+        return service;
+      }
+      service.close();
+    }
   }
 
   /** Where another one was before. */
