@@ -1,20 +1,16 @@
 package io.signalbox.http.admission;
 
-import com.sun.management.GarbageCollectorMXBean;
-import com.sun.management.GcInfo;
 import com.sun.management.OperatingSystemMXBean;
 import io.signalbox.http.admission.FairShareQueues.TeamQueue;
 import io.signalbox.http.admission.FairShareQueues.Waiter;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
 import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryUsage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -188,7 +184,7 @@ public final class AdmissionController {
             Thread::startVirtualThread,
             journalLatency,
             viewsBehind,
-            new HeapPressureMonitor(settings.heap()),
+            HeapPressureMonitor.ofThisProcess(settings.heap()),
             System::nanoTime);
     // The timer's own thread submits the task, so the measured time is the wait for a dispatcher
     // thread. Running the timer's task only schedules the next tick.
@@ -475,43 +471,6 @@ public final class AdmissionController {
         load += SMOOTHING_FACTOR * (sample - load);
       }
       return load;
-    }
-  }
-
-  /** Reports whether too little heap remains free after a full collection. */
-  static final class HeapPressureMonitor implements BooleanSupplier {
-    /**
-     * Only full collections count. After other collections much of the used memory is garbage, at
-     * times most of it with G1.
-     */
-    private static final Set<String> FULL_COLLECTORS =
-        Set.of("MarkSweepCompact", "PS MarkSweep", "G1 Old Generation", "ZGC Major Cycles");
-
-    private final Optional<GarbageCollectorMXBean> collector;
-    private final double maxFraction;
-
-    /**
-     * Creates a monitor, given the fraction of the old generation that may be in use, from 0 to 1.
-     */
-    HeapPressureMonitor(double maxFraction) {
-      this.maxFraction = maxFraction;
-      var collectors = ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class).stream();
-      this.collector = collectors.filter(it -> FULL_COLLECTORS.contains(it.getName())).findFirst();
-    }
-
-    @Override
-    public boolean getAsBoolean() {
-      return collector.map(GarbageCollectorMXBean::getLastGcInfo).map(this::isFull).orElse(false);
-    }
-
-    private boolean isFull(GcInfo last) {
-      return last.getMemoryUsageAfterGc().entrySet().stream()
-          .filter(pool -> pool.getKey().matches(".*(Old|Tenured).*"))
-          .anyMatch(pool -> isFull(pool.getValue()));
-    }
-
-    private boolean isFull(MemoryUsage usage) {
-      return usage.getMax() > 0 && usage.getUsed() > maxFraction * usage.getMax();
     }
   }
 

@@ -2,11 +2,12 @@ package io.signalbox.http.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.http.admission.AdmissionController.HeapPressureMonitor;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class HeapPressureMonitorTest {
@@ -21,7 +22,7 @@ class HeapPressureMonitorTest {
             .findFirst()
             .orElseThrow()
             .getUsage();
-    return new HeapPressureMonitor((old.getUsed() + MUCH / 2.0) / old.getMax());
+    return HeapPressureMonitor.ofThisProcess((old.getUsed() + MUCH / 2.0) / old.getMax());
   }
 
   @Test
@@ -40,6 +41,20 @@ class HeapPressureMonitorTest {
     kept.clear();
     System.gc();
     assertThat(watch.getAsBoolean()).isFalse();
+  }
+
+  @Test
+  void memoryThatIsFreedWithoutAFullCollectionCountsAsFree() {
+    var used = new AtomicLong(95);
+    var monitor =
+        new HeapPressureMonitor(
+            0.9,
+            () -> Optional.of(new MemoryUsage(0, 95, 100, 100)),
+            () -> Optional.of(new MemoryUsage(0, used.get(), 100, 100)));
+    assertThat(monitor.getAsBoolean()).isTrue();
+
+    used.set(50);
+    assertThat(monitor.getAsBoolean()).isFalse();
   }
 
   @Test
