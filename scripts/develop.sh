@@ -56,6 +56,7 @@ bench() {
   # The server's class path comes first, because Java uses a startup cache only if the class path starts as it did in training.
   # shellcheck disable=SC2086
   exec "$java" $common_flags -XX:+UseSerialGC -Xmx512m -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8 \
-    "-Dsignalbox.home=$home" "-Dsignalbox.launcher=$home/signalbox" "-Dsignalbox.mvn=$mvn" "-Dsignalbox.cache=$server_cache" "-Dsignalbox.flags=$compiler $mitigation" "-Djava.net.preferIPv4Stack=true" \
+    "-Dsignalbox.home=$home" "-Dsignalbox.launcher=$home/signalbox" "-Dsignalbox.mvn=$mvn" "-Dsignalbox.cache=$server_cache" "-Dsignalbox.flags=$compiler $mitigation" \
+    "-Dsignalbox.heap=$collector -Xms512m -Xmx2g" "-Djava.net.preferIPv4Stack=true" \
     -cp "$(class_path $SERVER)$(class_path bench)" io.signalbox.bench.Main "$@"
 }

@@ -1,6 +1,7 @@
 package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.signalbox.boot.OptionalPrograms;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -49,6 +51,10 @@ class LauncherJourney {
 
   private Path folder = Path.of("");
   private String backgroundCache = "off";
+
+  /** The server lives for seconds, so the optimising compiler would only take processor time. */
+  private Map<String, String> javaOptions =
+      Map.of("SIGNALBOX_JAVA_OPTS", "-Xmx1g -XX:TieredStopAtLevel=1");
 
   private record Said(int code, String text) {}
 
@@ -293,6 +299,33 @@ class LauncherJourney {
         .allMatch(it -> it.contains("-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching"));
   }
 
+  /** The real JVM gets a server's options, on machines that the tests' own options imitate. */
+  @ParameterizedTest
+  @CsvSource({
+    "start, JAVA_TOOL_OPTIONS, -XX:ActiveProcessorCount=1, G1",
+    "serve, SIGNALBOX_JAVA_OPTS, -XX:ActiveProcessorCount=1, G1",
+    "start, JAVA_TOOL_OPTIONS, -Xmx256m, G1",
+    "start, SIGNALBOX_JAVA_OPTS, -XX:+UseSerialGC -Xmx1g, Serial",
+    "serve, JDK_JAVA_OPTIONS, -XX:+UseParallelGC, Parallel",
+    "serve, _JAVA_OPTIONS, -XX:+UseSerialGC, Serial"
+  })
+  void aServerUsesG1UnlessTheOperatorChoosesAnotherCollector(
+      String command, String variable, String options, String collector) throws Exception {
+    assumeTrue(Runtime.version().feature() == 25, "Only Java 25 is told to prefer G1.");
+    replaceJava();
+    Files.writeString(folder.resolve("runtime/release"), "JAVA_VERSION=\"25\"\n");
+    writeScript(
+        folder.resolve("runtime/bin/java"),
+        "#!/bin/sh\nall=$*\nexec '%s/bin/java' ${all%%%% -cp *} -Xlog:gc -version"
+            .formatted(System.getProperty("java.home")));
+    javaOptions = Map.of(variable, options);
+
+    Said said = command.equals("start") ? launch(command, "--foreground") : launch(command);
+
+    assertThat(said.text()).contains("Using " + collector);
+    assertThat(said.code()).isZero();
+  }
+
   @ParameterizedTest
   @CsvSource({
     "serve, server run, boot.Main --foreground, --config c --port 1 --cluster-port 2",
@@ -385,8 +418,7 @@ class LauncherJourney {
     ProcessBuilder launcher = new ProcessBuilder(line).redirectErrorStream(true);
     launcher.environment().keySet().removeIf(name -> name.startsWith("SIGNALBOX_"));
     launcher.environment().put("SIGNALBOX_DATA", folder.resolve("data").toString());
-    // The server lives for seconds, so the optimising compiler would only take processor time.
-    launcher.environment().put("SIGNALBOX_JAVA_OPTS", "-Xmx1g -XX:TieredStopAtLevel=1");
+    launcher.environment().putAll(javaOptions);
     launcher.environment().put("SIGNALBOX_BACKGROUND_CACHE", backgroundCache);
     launcher.environment().put("TMPDIR", folder.resolve("tmp").toString());
     launcher.environment().put("PATH", folder.resolve("bin") + ":" + System.getenv("PATH"));

@@ -82,13 +82,12 @@ public final class GatewayProcess implements AutoCloseable {
     command.add(Path.of(System.getProperty("java.home", ""), "bin", "java").toString());
     command.addAll(
         List.of(
-            "-XX:+UseSerialGC",
-            "-Xmx1g",
-            "-Xms1g",
-            "-Xmn640m", // This reduces collections while many runs are in progress.
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
             "-Dfile.encoding=UTF-8"));
+    // The launcher names a server's defaults. The servers of tests are small and live briefly.
+    String heap = System.getProperty("signalbox.heap", "-XX:+UseSerialGC -Xmx1g -Xms1g -Xmn640m");
+    command.addAll(List.of(heap.strip().split(" +", -1)));
     Stream.of(System.getProperty("signalbox.flags", "").split(" "))
         .filter(it -> !it.isEmpty())
         .forEach(command::add);

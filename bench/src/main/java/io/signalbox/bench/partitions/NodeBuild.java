@@ -44,7 +44,8 @@ record NodeBuild(String name, String classPath, String cache) {
                 "--sun-misc-unsafe-memory-access=allow",
                 "-Dfile.encoding=UTF-8"));
     if (!cache.isEmpty() && Files.exists(Path.of(cache))) {
-      command.add("-XX:AOTCache=" + cache);
+      // The cache is valid only with the object headers of its training.
+      command.addAll(List.of("-XX:AOTCache=" + cache, "-XX:+UseCompactObjectHeaders"));
     }
     command.addAll(List.of("-cp", classPath, "io.signalbox.boot.Main"));
     return command;
