@@ -16,7 +16,6 @@ import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionOwners;
-import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.journal.JournalRow;
@@ -57,7 +56,7 @@ record SessionState(
     List<AgentExchange> open,
     List<Answered> answered,
     List<RememberedTurn> memory,
-    List<SessionView.Entry> transcript,
+    List<TranscriptEntry> transcript,
     Usage usage,
     boolean erased,
     Optional<List<String>> home,
@@ -243,7 +242,7 @@ record SessionState(
   SessionState withCheckpoint(SessionCheckpoint checkpoint) {
     var copy = new Draft();
     copy.memory = checkpoint.memory();
-    copy.transcript = checkpoint.transcript();
+    copy.transcript = checkpoint.transcript().stream().map(TranscriptEntry::of).toList();
     copy.home = home.or(checkpoint::home);
     // A turn that a rewind drops can still have an action, so the chat goes on loading them.
     CompactedHistory past = checkpoint.earlier();
@@ -291,7 +290,7 @@ record SessionState(
     return with(it -> it.open = changed.toList());
   }
 
-  SessionState withTranscript(List<SessionView.Entry> updated) {
+  SessionState withTranscript(List<TranscriptEntry> updated) {
     return with(it -> it.transcript = updated);
   }
 
@@ -393,7 +392,7 @@ record SessionState(
     List<AgentExchange> open = SessionState.this.open;
     List<Answered> answered = SessionState.this.answered;
     List<RememberedTurn> memory = SessionState.this.memory;
-    List<SessionView.Entry> transcript = SessionState.this.transcript;
+    List<TranscriptEntry> transcript = SessionState.this.transcript;
     Usage usage = SessionState.this.usage;
     boolean erased = SessionState.this.erased;
     Optional<List<String>> home = SessionState.this.home;

@@ -28,9 +28,9 @@ final class SessionTranscript {
   private static final int MAX_THOUGHTS_LENGTH = 30_000;
   private static final int MAX_TRANSFER_CHARACTERS = 100_000;
 
-  static List<Entry> after(
-      List<Entry> transcript, AgentExchange exchange, SessionEvent event, Instant at) {
-    List<Entry> updated = new ArrayList<>(transcript);
+  static List<TranscriptEntry> after(
+      List<TranscriptEntry> transcript, AgentExchange exchange, SessionEvent event, Instant at) {
+    List<TranscriptEntry> updated = new ArrayList<>(transcript);
     ObjectNode context = Json.object().put("key", event.key());
     context.put("run", exchange.received().run().id());
     exchange.sender().ifPresent(it -> context.put("from", it));
@@ -72,24 +72,24 @@ final class SessionTranscript {
     return updated.subList(Math.max(0, updated.size() - MAX_ENTRIES), updated.size());
   }
 
-  private static Entry failure(Instant at, String text, int status, ObjectNode context) {
+  private static TranscriptEntry failure(Instant at, String text, int status, ObjectNode context) {
     context.put("failed", true).put("status", status);
     return entry(at, "agent", text, Optional.empty(), context);
   }
 
   /** Returns the newest entries that fit into one message between nodes. */
-  static List<Entry> limitForTransfer(List<Entry> transcript) {
+  static List<Entry> limitForTransfer(List<TranscriptEntry> transcript) {
     int size = 0;
     int from = transcript.size();
     while (from > 0) {
-      Entry entry = transcript.get(from - 1);
-      size += entry.content().length() + entry.metadata().toString().length();
+      TranscriptEntry entry = transcript.get(from - 1);
+      size += entry.content().length() + entry.metadataJson().length();
       if (size > MAX_TRANSFER_CHARACTERS) {
         break;
       }
       from--;
     }
-    return transcript.subList(from, transcript.size());
+    return transcript.stream().skip(from).map(TranscriptEntry::view).toList();
   }
 
   /**
@@ -97,7 +97,7 @@ final class SessionTranscript {
    * after a handoff, and the files from tool results.
    */
   private static void addReply(
-      List<Entry> transcript, JsonNode reply, Instant at, ObjectNode context) {
+      List<TranscriptEntry> transcript, JsonNode reply, Instant at, ObjectNode context) {
     Optional<JsonNode> files = Optional.ofNullable(reply.get(Attachment.FIELD));
     if (reply.has("answeredBy") && reply.has("message")) {
       context.set("answeredBy", reply.get("answeredBy"));
@@ -106,12 +106,14 @@ final class SessionTranscript {
       return;
     }
     for (int i = transcript.size() - 1; i >= 0 && files.isPresent(); i--) {
-      Entry last = transcript.get(i);
+      TranscriptEntry last = transcript.get(i);
       if (last.role().equals("agent") && last.metadata().path("key").equals(context.get("key"))) {
-        ObjectNode metadata = last.metadata().<ObjectNode>deepCopy().without(Attachment.FIELD);
+        ObjectNode metadata = ((ObjectNode) last.metadata()).without(Attachment.FIELD);
         var annotated = withFiles(metadata, files);
         transcript.set(
-            i, new Entry(last.at(), last.role(), last.content(), last.tool(), annotated));
+            i,
+            TranscriptEntry.of(
+                new Entry(last.at(), last.role(), last.content(), last.tool(), annotated)));
         return;
       }
     }
@@ -149,14 +151,15 @@ final class SessionTranscript {
     return value == (int) value ? IntNode.valueOf((int) value) : LongNode.valueOf(value);
   }
 
-  private static List<Entry> modelEntries(ModelAnswer answer, Instant at, ObjectNode context) {
+  private static List<TranscriptEntry> modelEntries(
+      ModelAnswer answer, Instant at, ObjectNode context) {
     return switch (answer) {
       case ModelAnswer.Text text -> {
         JsonNode metadata = withFiles(merge(context, text.metadata()), text.attachments());
         yield List.of(entry(at, "agent", text.content(), Optional.empty(), metadata));
       }
       case ModelAnswer.ToolCalls requested -> {
-        List<Entry> entries = new ArrayList<>();
+        List<TranscriptEntry> entries = new ArrayList<>();
         JsonNode metadata = merge(context, requested.metadata());
         if (!requested.content().isBlank()) {
           entries.add(entry(at, "agent", requested.content(), Optional.empty(), metadata));
@@ -205,11 +208,12 @@ final class SessionTranscript {
     return merged;
   }
 
-  private static Entry entry(
+  private static TranscriptEntry entry(
       Instant at, String role, String content, Optional<String> tool, JsonNode metadata) {
     boolean isTooLong = content.length() > MAX_ENTRY_LENGTH;
     JsonNode marked = isTooLong ? metadata.<ObjectNode>deepCopy().put("truncated", true) : metadata;
-    return new Entry(at, role, SessionText.truncate(content, MAX_ENTRY_LENGTH), tool, marked);
+    return TranscriptEntry.of(
+        new Entry(at, role, SessionText.truncate(content, MAX_ENTRY_LENGTH), tool, marked));
   }
 
   static SessionView view(SessionState state, Optional<String> heldBy) {

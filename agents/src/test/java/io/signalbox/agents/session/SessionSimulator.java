@@ -87,7 +87,11 @@ final class SessionSimulator {
   SessionSimulator rewind(SessionState to) {
     var past =
         new SessionCheckpoint(
-            to.memory(), to.history(), to.transcript(), to.home(), Optional.empty());
+            to.memory(),
+            to.history(),
+            to.transcript().stream().map(TranscriptEntry::view).toList(),
+            to.home(),
+            Optional.empty());
     var from = new MessageContext.MessageRef(state.id(), "");
     return store(
         SessionDecider.advance(

@@ -9,7 +9,6 @@ import static io.signalbox.agents.session.SessionFixtures.wants;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.signalbox.protocol.agent.SessionView;
 import java.io.NotSerializableException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -32,7 +31,7 @@ class SessionStateTest {
         .tool("k1", "m0001t001", done("{'diff':'x'}"))
         .model("k1", 2, text("fine"));
     assertThat(play.state().transcript())
-        .extracting(SessionView.Entry::role)
+        .extracting(TranscriptEntry::role)
         .containsExactly("user", "agent", "tool", "agent");
     assertThat(play.state().transcript().get(2).tool()).contains("github.get-diff");
     assertThat(play.state().usage().inputTokens()).isEqualTo(20);

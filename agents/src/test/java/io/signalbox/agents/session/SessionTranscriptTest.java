@@ -11,7 +11,6 @@ import static io.signalbox.agents.session.SessionFixtures.wants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.agent.SessionEvent;
-import io.signalbox.protocol.agent.SessionView.Entry;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -38,12 +37,14 @@ class SessionTranscriptTest {
 
   @Test
   void theModelsAnswerNamesTheFilesThatToolsAddedToTheReply() {
-    List<Entry> transcript =
+    List<TranscriptEntry> transcript =
         after(
             new SessionEvent.ModelReplied("k1", 2, text("Here it is.")),
             reply("{'message':'Here it is.'," + FILES + "}"));
 
-    assertThat(transcript).extracting(Entry::role).containsExactly("user", "agent", "agent");
+    assertThat(transcript)
+        .extracting(TranscriptEntry::role)
+        .containsExactly("user", "agent", "agent");
     assertThat(transcript.getLast().metadata().path("attachments"))
         .isEqualTo(json("['chart.png (image/png)']"));
     assertThat(transcript.get(1).metadata().has("attachments")).isFalse();
@@ -66,9 +67,9 @@ class SessionTranscriptTest {
     return new SessionEvent.Replied("k1", done(result));
   }
 
-  private List<Entry> after(SessionEvent... events) {
+  private List<TranscriptEntry> after(SessionEvent... events) {
     AgentExchange exchange = waiting.open("k1").orElseThrow();
-    List<Entry> transcript = waiting.transcript();
+    List<TranscriptEntry> transcript = waiting.transcript();
     for (SessionEvent event : events) {
       transcript = SessionTranscript.after(transcript, exchange, event, NOW);
     }
