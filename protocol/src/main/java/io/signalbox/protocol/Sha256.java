@@ -13,10 +13,21 @@ import javax.crypto.spec.SecretKeySpec;
  * case. Many results are stored, so they must never change.
  */
 public final class Sha256 {
+  /** Copying a digest is much cheaper than looking up its provider. This one is never updated. */
+  private static final MessageDigest EMPTY = lookUpDigest();
+
   private Sha256() {}
 
   /** Returns an empty digest for input that arrives in parts. */
   public static MessageDigest newDigest() {
+    try {
+      return (MessageDigest) EMPTY.clone();
+    } catch (CloneNotSupportedException _) {
+      return lookUpDigest();
+    }
+  }
+
+  private static MessageDigest lookUpDigest() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {

@@ -180,7 +180,8 @@ public final class JournalRow<T> {
     private static final byte[] FIELD = ",\"sealed\":\"".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] END = "\"}".getBytes(StandardCharsets.US_ASCII);
 
-    private static final int MIN_COMPRESSED_BYTES = 256;
+    /** Deflate and LZ4 both spend most of a shorter row's time on their tables. */
+    private static final int MIN_COMPRESSED_BYTES = 1024;
 
     /** Longer content would hold up its entity's thread. */
     private static final int MAX_COMPRESSED_BYTES = 256 << 10;

@@ -22,17 +22,26 @@ class CompressedRowTest {
 
   @Test
   void compressedContentIsSmallerAndStillNeedsItsKey() {
-    byte[] stored = JournalRow.compressed(words(200), KEY).bytes();
+    byte[] stored = JournalRow.compressed(words(300), KEY).bytes();
 
     assertThat(stored).hasSizeLessThan(200);
-    assertThat(read(stored)).isEqualTo(words(200));
+    assertThat(read(stored)).isEqualTo(words(300));
     assertThat(JournalRow.read(stored, TextBatch.class).batch().text())
         .isEqualTo(ContentRestorer.ERASED);
   }
 
   @Test
+  void shortContentIsOnlyEncrypted() {
+    byte[] stored = JournalRow.compressed(words(200), KEY).bytes();
+
+    assertThat(stored).hasSizeGreaterThan(1_000);
+    assertThat(new String(stored, UTF_8)).doesNotContain("word ");
+    assertThat(read(stored)).isEqualTo(words(200));
+  }
+
+  @Test
   void compressionHidesNoLargeValueFromTheLimits() {
-    assertThat(JournalRow.compressed(words(200), KEY).size()).isGreaterThan(1_000);
+    assertThat(JournalRow.compressed(words(300), KEY).size()).isGreaterThan(1_500);
     byte[] large = JournalRow.compressed(words(20_000), KEY).bytes();
     assertThat(large).hasSizeBetween(40_000, 45_000);
     assertThat(read(large)).isEqualTo(words(20_000));
