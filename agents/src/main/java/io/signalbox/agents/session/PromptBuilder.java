@@ -2,6 +2,8 @@ package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.ModelTimeouts;
 import io.signalbox.agents.model.provider.PromptMessage;
@@ -28,10 +30,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.stream.Stream;
 
 /**
  * Builds the request for an exchange's current model call. The blobs of the exchange and of the
- * earlier turns must have been loaded. This class is pure.
+ * earlier turns must have been loaded. The result depends only on the components.
  *
  * @param remoteReply the metadata of the remote agent's reply that a proxy's message follows
  */
@@ -41,6 +44,30 @@ record PromptBuilder(
     ConversationContext context,
     Optional<JsonNode> remoteReply) {
   private static final int MAX_EARLIER_CALLS_LENGTH = 30_000;
+
+  private static final String GENERAL_RULES =
+      """
+
+      How this works
+      - %s
+      - Each tool call needs permission and may be refused. If a call is refused, continue \
+      without it and do not request it again.
+      - State only facts that the message or a tool result supports.
+      """
+          .formatted(UntrustedText.RULE);
+
+  /**
+   * The system prompts that hold nothing of a session, by the identity of an agent's version. Its
+   * sessions share one instance of the text, which is therefore encoded once.
+   */
+  private static final Cache<AgentDefinition, SharedPrompt> SHARED_PROMPTS =
+      CacheBuilder.newBuilder()
+          .weakKeys()
+          .maximumWeight(4 << 20)
+          .<AgentDefinition, SharedPrompt>weigher((_, it) -> it.text.length())
+          .build();
+
+  private record SharedPrompt(String rules, String text) {}
 
   ModelRequest request(Optional<StreamedOutput> live) {
     var received = exchange.received();
@@ -337,25 +364,36 @@ record PromptBuilder(
   }
 
   private String systemPrompt(AgentDefinition agent) {
+    String earlier = (state.history().text() + "\n" + context.handed().notes()).strip();
+    String rules = rules(agent);
+    if (!earlier.isEmpty()) {
+      return systemPrompt(
+          agent, "\nEarlier in this session\n" + delimitUntrusted(earlier) + "\n" + rules);
+    }
+    if (Stream.of(agent.role(), agent.goal(), agent.instructions())
+        .anyMatch(ScriptPlaceholders::occurIn)) {
+      return systemPrompt(agent, rules);
+    }
+    AgentDefinition version = exchange.received().agent();
+    SharedPrompt shared = SHARED_PROMPTS.getIfPresent(version);
+    if (shared == null || !shared.rules.equals(rules)) {
+      shared = new SharedPrompt(rules, systemPrompt(agent, rules));
+      SHARED_PROMPTS.put(version, shared);
+    }
+    return shared.text;
+  }
+
+  private String systemPrompt(AgentDefinition agent, String ending) {
     // Unlike a string builder, a joiner copies the long instructions only once.
     StringJoiner text = new StringJoiner("").add("You are ").add(agent.name()).add(".\n");
     appendSection(text, "Role", agent.role());
     appendSection(text, "Goal", agent.goal());
     appendSection(text, "Instructions", agent.instructions());
-    String earlier = (state.history().text() + "\n" + context.handed().notes()).strip();
-    if (!earlier.isEmpty()) {
-      text.add("\nEarlier in this session\n").add(delimitUntrusted(earlier)).add("\n");
-    }
-    text.add(
-        """
+    return text.add(ending).toString();
+  }
 
-        How this works
-        - %s
-        - Each tool call needs permission and may be refused. If a call is refused, continue \
-        without it and do not request it again.
-        - State only facts that the message or a tool result supports.
-        """
-            .formatted(UntrustedText.RULE));
+  private String rules(AgentDefinition agent) {
+    StringJoiner text = new StringJoiner("").add(GENERAL_RULES);
     if (!context.messages().isEmpty()) {
       text.add("- ").add(RemarkRenderer.RULE).add("\n");
     }

@@ -104,11 +104,16 @@ final class TurnRenderer {
 
   private void add(String notice, PlainTurn turn, String callsTitle) {
     addUser(
-        notice + turn.message() + (turn.input().isEmpty() ? "" : "\n\n" + delimit(turn.input())),
+        surround(
+            notice, turn.message(), turn.input().isEmpty() ? "" : "\n\n" + delimit(turn.input())),
         turn.media());
-    addReply(
-        (turn.calls().isEmpty() ? "" : callsTitle + ":\n" + delimit(turn.calls()) + "\n")
-            + turn.reply());
+    String calls = turn.calls().isEmpty() ? "" : callsTitle + ":\n" + delimit(turn.calls()) + "\n";
+    addReply(surround(calls, turn.reply(), ""));
+  }
+
+  /** An unchanged text stays the same instance, whose encoded form the next request reuses. */
+  private static String surround(String before, String text, String after) {
+    return before.isEmpty() && after.isEmpty() ? text : before + text + after;
   }
 
   /** Adds an earlier turn with its calls and results as the model first saw them. */
@@ -135,7 +140,7 @@ final class TurnRenderer {
     String input = (PlainTurn.inputText(turn.input()) + (isRemote ? "" : files.fileText())).strip();
     String data = input.isEmpty() ? "" : "\n\n" + delimit(input);
     addUser(
-        dateNotice(turn.input().date()) + message + data + omittedCalls(turn),
+        surround(dateNotice(turn.input().date()), message, data + omittedCalls(turn)),
         isRemote ? turn.input().files() : files.media());
     turn.rounds().forEach(it -> addRound(it, isCurrent));
     earlierCalls += turn.rounds().isEmpty() ? 0 : turn.rounds().getLast().call();

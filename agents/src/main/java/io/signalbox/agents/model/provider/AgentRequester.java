@@ -23,6 +23,7 @@ import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.llm.wire.EncodedTextCache;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.Usage;
@@ -43,6 +44,9 @@ import java.util.stream.Stream;
  * provider refuses. An instance serves one attempt on one thread.
  */
 final class AgentRequester implements ProviderRequester {
+  private static final EncodedTextCache TEXTS =
+      new EncodedTextCache(Runtime.getRuntime().maxMemory() / 32);
+
   private final ProviderEndpoint provider;
   private final ModelRequest request;
   private final ToolNameMapping names;
@@ -131,8 +135,8 @@ final class AgentRequester implements ProviderRequester {
                 && !isOfOpenAi(provider, request.model()));
     var prompts =
         new AgentPrompts(request, names, operation.api(), schemaAllowsTools, joins, features);
-    RawJson body =
-        provider.encode(deployment.parameters().addTo(prompts.build()), operation, losses);
+    Prompt prompt = deployment.parameters().addTo(prompts.build());
+    RawJson body = RawJson.of(provider.translate(prompt, operation, losses), TEXTS);
     requestBytes =
         request.attachments().findAny().isEmpty()
             ? body.bytes().length

@@ -70,13 +70,18 @@ record ProviderEndpoint(
 
   /** Returns the request body for a prompt. */
   RawJson encode(Prompt prompt, ProviderOperation operation, TranslationLosses losses) {
+    return RawJson.of(translate(prompt, operation, losses));
+  }
+
+  /** Returns the request body for a prompt as a tree. */
+  ObjectNode translate(Prompt prompt, ProviderOperation operation, TranslationLosses losses) {
     String model = operation.model();
     String real = config.settings().modelBehind(model);
     ProviderTarget target =
         new ProviderTarget(real, operation.streams(), prices.maxOutputTokens(name + "/" + model));
     ObjectNode body = codec(operation.api(), model).encodeRequest(prompt, target, losses);
     // The request is written for the abilities of the real model, but it names the deployment.
-    return RawJson.of(body.has("model") ? body.put("model", model) : body);
+    return body.has("model") ? body.put("model", model) : body;
   }
 
   /** Returns the tokens with their cost. */

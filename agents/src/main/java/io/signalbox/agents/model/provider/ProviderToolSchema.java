@@ -6,7 +6,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.blob.JsonSizeEstimator;
 import io.signalbox.protocol.support.schema.ExpansionBudget;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -43,6 +46,18 @@ final class ProviderToolSchema {
   /** The approximate memory of a copied node. */
   private static final int NODE_BYTES = 64;
 
+  /** This counts the schemas as text. */
+  private static final int MAX_CACHED_BYTES = 2 << 20;
+
+  /** Schemas are found by their identity, so each version of a tool is rewritten once. */
+  private static final Cache<JsonNode, ObjectNode> REWRITTEN =
+      CacheBuilder.newBuilder()
+          .weakKeys()
+          .maximumWeight(MAX_CACHED_BYTES)
+          .<JsonNode, ObjectNode>weigher(
+              (_, it) -> (int) JsonSizeEstimator.estimate(it, MAX_CACHED_BYTES))
+          .build();
+
   private final ExpansionBudget budget = new ExpansionBudget("The schema of a tool", 32);
   private final Queue<Map.Entry<String, JsonNode>> uncopied = new ArrayDeque<>();
   private final JsonNode root;
@@ -56,10 +71,15 @@ final class ProviderToolSchema {
 
   /**
    * Returns the rewritten schema, or refuses a schema whose references expand too far. The result
-   * shares the parts that need no change with the argument, so only its root may be modified.
+   * shares its parts with the argument and with other results, so only its root may be modified.
    */
   static ObjectNode of(JsonNode schema) {
-    return new ProviderToolSchema(schema).build();
+    ObjectNode rewritten = REWRITTEN.getIfPresent(schema);
+    if (rewritten == null) {
+      rewritten = new ProviderToolSchema(schema).build();
+      REWRITTEN.put(schema, rewritten);
+    }
+    return Json.object().setAll(rewritten);
   }
 
   private ObjectNode build() {

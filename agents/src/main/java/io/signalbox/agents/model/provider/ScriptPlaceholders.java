@@ -25,7 +25,7 @@ public record ScriptPlaceholders(JsonNode values, ExpansionBudget budget) {
    * Fills the placeholders in instructions from the message's data. All other text is unchanged.
    */
   public static String fillInstructions(JsonNode data, String text) {
-    if (!text.contains("{{")) {
+    if (!occurIn(text)) {
       return text;
     }
     ScriptPlaceholders placeholders = new ScriptPlaceholders(Json.object().set("data", data));
@@ -36,6 +36,11 @@ public record ScriptPlaceholders(JsonNode values, ExpansionBudget budget) {
               JsonNode value = placeholders.find(match.group(1));
               return Matcher.quoteReplacement(value.isMissingNode() ? match.group() : text(value));
             });
+  }
+
+  /** Returns whether the text may have a placeholder. */
+  public static boolean occurIn(String text) {
+    return text.contains("{{");
   }
 
   /** Thrown for a placeholder that has no value. */

@@ -151,13 +151,22 @@ public final class RawJson {
    * Serializes a tree. It notes the ranges while it writes, and has the limits of {@link #scan}.
    */
   public static RawJson of(JsonNode object) {
+    return of(object, UnaryOperator.identity());
+  }
+
+  /** Serializes a tree to the same bytes, and copies those of the texts that the cache has. */
+  public static RawJson of(JsonNode object, EncodedTextCache texts) {
+    return of(object, texts::decorate);
+  }
+
+  private static RawJson of(JsonNode object, UnaryOperator<JsonGenerator> decorator) {
     if (!object.isObject() || object.valueStream().anyMatch(it -> it.size() > MAX_ELEMENTS)) {
       return scan(serialize(object));
     }
     // The pool keeps the builder's largest block, so that the next body does not grow its own.
     BufferRecycler buffers = FACTORY._getBufferRecycler();
     try (var bytes = new ByteArrayBuilder(buffers);
-        JsonGenerator out = FACTORY.createGenerator(bytes)) {
+        JsonGenerator out = decorator.apply(FACTORY.createGenerator(bytes))) {
       Map<String, Field> fields =
           writeFields(object, out, () -> bytes.size() + out.getOutputBuffered());
       out.flush();

@@ -1,0 +1,59 @@
+package io.signalbox.protocol.llm.wire;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import java.io.IOException;
+
+/**
+ * Keeps the JSON form of long texts that are sent again and again, such as an agent's instructions
+ * and the results of its earlier turns. A text is found by its identity, so only its holder can
+ * reach the entry, and the entry goes when the holder drops or erases the text. Thread-safe.
+ */
+public final class EncodedTextCache {
+  /** Escaping a shorter text is cheaper than finding it. */
+  static final int MIN_LENGTH = 200;
+
+  private static final int ENTRY_OVERHEAD_BYTES = 128;
+
+  private final Cache<String, byte[]> encoded;
+
+  public EncodedTextCache(long maxBytes) {
+    encoded =
+        CacheBuilder.newBuilder()
+            .weakKeys()
+            .maximumWeight(maxBytes)
+            .<String, byte[]>weigher((_, bytes) -> bytes.length + ENTRY_OVERHEAD_BYTES)
+            .build();
+  }
+
+  /** Returns a generator that takes long texts from this cache, and writes to one of UTF-8. */
+  JsonGenerator decorate(JsonGenerator out) {
+    return new JsonGeneratorDelegate(out) {
+      @Override
+      public void writeString(String text) throws IOException {
+        if (text.length() < MIN_LENGTH) {
+          super.writeString(text);
+        } else {
+          byte[] quoted = encode(text);
+          writeRawUTF8String(quoted, 1, quoted.length - 2);
+        }
+      }
+    };
+  }
+
+  private byte[] encode(String text) {
+    byte[] bytes = encoded.getIfPresent(text);
+    if (bytes == null) {
+      bytes = RawJson.serialize(TextNode.valueOf(text));
+      encoded.put(text, bytes);
+    }
+    return bytes;
+  }
+
+  long size() {
+    return encoded.size();
+  }
+}
