@@ -4,6 +4,7 @@ import io.signalbox.engine.policy.condition.CallViewLinter;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.account.ConnectionService;
 import io.signalbox.protocol.account.UserConnectionStore;
+import io.signalbox.protocol.agent.ResidentSessionOwners;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.memory.MemoryServices;
@@ -83,7 +84,8 @@ public final class SharedServicesModule {
     var mcpRequests =
         new McpRequestRecorder(McpRequestTable.open(database, keys, actions), NodeClock.SOURCE);
     SessionJournalReader journals =
-        JdbcSessionJournals.create(database, keys, system.executionContext());
+        JdbcSessionJournals.create(
+            database, keys, ResidentSessionOwners.of(system), system.executionContext());
     return new SharedAgentServices(
         new ConversationService(sharding, database, keys),
         journals,

@@ -10,6 +10,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.ResidentSessionOwners;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
@@ -80,6 +81,7 @@ public final class SessionEntity
   private final SessionModelCaller models;
   private final SessionJournalWriter writer;
   private final SessionInputHandler inputs;
+  private final ResidentSessionOwners residents;
   private final NoticeOrder notices = new NoticeOrder();
 
   /**
@@ -132,6 +134,7 @@ public final class SessionEntity
     this.decider = new SessionDecider(settings.maxQueue());
     this.runs = dependencies.runs();
     this.shard = shard;
+    this.residents = ResidentSessionOwners.of(context.getSystem());
     this.cipher =
         new EntityEncryption(Adapter.toClassic(context.getSystem()), persistenceId().id());
     this.models = new SessionModelCaller(context, timers, dependencies);
@@ -212,6 +215,9 @@ public final class SessionEntity
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> handle(
       SessionState state, SessionCommand command) {
     Instant now = NodeClock.now();
+    // Commands wait while a row is written, so this state is stored.
+    residents.update(
+        id, state.owner().filter(_ -> !state.erased() && recovery.refusal().isEmpty()));
     if (recovery.refusal().isPresent()
         && !(command instanceof SessionCommand.Erase && recovery.head().isPresent())) {
       UnreadableSessionCommands.refuse(command, recovery.refusal().get(), runs);
@@ -388,6 +394,7 @@ public final class SessionEntity
     if (refusal.isPresent() || (state.erased() && it.deletion().isEmpty())) {
       return Effect().reply(it.replyTo(), new SessionCommand.Erased(refusal));
     }
+    unlist();
     // An erased or unreadable session may have no key with which it could start again.
     boolean isFinal = state.erased() || unreadableHead.isPresent();
     var deletion = it.deletion().map(kind -> isFinal ? JournalDeletion.FINAL : kind);
@@ -433,9 +440,23 @@ public final class SessionEntity
   public SignalHandler<SessionState> signalHandler() {
     return newSignalHandlerBuilder()
         .onSignal(RecoveryCompleted.instance(), this::onRecovered)
-        .onSignal(PreRestart.instance(), _ -> recovery.onRestart())
-        .onSignal(PostStop.instance(), _ -> models.stop())
+        .onSignal(
+            PreRestart.instance(),
+            _ -> {
+              unlist();
+              recovery.onRestart();
+            })
+        .onSignal(
+            PostStop.instance(),
+            _ -> {
+              unlist();
+              models.stop();
+            })
         .build();
+  }
+
+  private void unlist() {
+    residents.update(id, Optional.empty());
   }
 
   private void onRecovered(SessionState state) {

@@ -8,10 +8,14 @@ import static io.signalbox.agents.session.SessionFixtures.scripted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.PromptMessage;
+import io.signalbox.protocol.JournalDeletion;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.ResidentSessionOwners;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
@@ -68,6 +72,58 @@ class SessionEntityTest {
     SessionView view = session.<SessionView>runCommand(SessionCommand.Get::new).reply();
     assertThat(view.status()).isEqualTo("idle");
     assertThat(view.transcript()).hasSize(4);
+  }
+
+  @Test
+  void aSessionListsItsOwnerOnlyUntilItIsDeleted() {
+    var owners = ResidentSessionOwners.of(stand.kit.system());
+    var session = stand.session(_ -> SessionFixtures.text("Hi."), SessionEntityHarness.SETTINGS);
+    session.<SessionView>runCommand(SessionCommand.Get::new);
+    assertThat(owners.find(SESSION)).isEmpty();
+
+    session.runCommand(converse("k1", "shop"));
+    stand.outcome();
+    assertThat(owners.find(SESSION).map(Owner::principal)).contains("user:alice");
+
+    var reusable = Optional.of(JournalDeletion.REUSABLE);
+    session.<SessionCommand.Erased>runCommand(
+        it -> new SessionCommand.Erase("user:alice", "", reusable, Optional.empty(), it));
+    assertThat(owners.find(SESSION)).isEmpty();
+    session.restart();
+    session.<SessionView>runCommand(SessionCommand.Get::new);
+    assertThat(owners.find(SESSION)).isEmpty();
+  }
+
+  /** The encoded form of a text is found by the text's identity. */
+  @Test
+  void laterPromptsShareTheTextsOfTheInstructionsAndOfFinishedTurns() {
+    var session = stand.session(_ -> SessionFixtures.text("Hi."), SessionEntityHarness.SETTINGS);
+    var agent = SessionFixtures.agent();
+    for (String key : List.of("k1", "k2", "k3")) {
+      session.runCommand(converse(key, agent));
+      stand.outcome();
+    }
+    List<ModelRequest> requests = List.copyOf(stand.asked);
+
+    assertThat(requests.get(2).system()).isSameAs(requests.get(0).system());
+    assertThat(requests.get(2).messages().get(1).text())
+        .isEqualTo("Hi.")
+        .isSameAs(requests.get(1).messages().get(1).text());
+  }
+
+  @Test
+  void instructionsWithASessionsDataAreNotSharedWithOtherMessages() {
+    var session = stand.session(_ -> SessionFixtures.text("Hi."), SessionEntityHarness.SETTINGS);
+    var first = converse("k1", SessionFixtures.agent().withInstructions("Read {{data.number}}."));
+    var second = converse("k2", first.agent());
+    session.runCommand(first);
+    stand.outcome();
+    session.runCommand(
+        second.withCheckedContent("Again", SessionFixtures.json("{'number':8}"), Optional.empty()));
+    stand.outcome();
+
+    assertThat(stand.asked.remove().system()).contains("Read 7.");
+    assertThat(stand.asked.remove().system()).contains("Read 8.");
   }
 
   @Test

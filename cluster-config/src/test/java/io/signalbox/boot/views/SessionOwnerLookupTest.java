@@ -7,6 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.agent.ResidentSessionOwners;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
@@ -32,7 +33,10 @@ class SessionOwnerLookupTest {
       List<Runnable> batches = new ArrayList<>();
       var journals =
           JdbcSessionJournals.create(
-              new Database(pool, Runnable::run), ContentKeyStore.disabled(), batches::add);
+              new Database(pool, Runnable::run),
+              ContentKeyStore.disabled(),
+              new ResidentSessionOwners(),
+              batches::add);
 
       var unused = journals.loadOwners(List.of(SessionId.parse("t|ada|unused")));
       var invalid = journals.loadOwners(List.of(SessionId.parse("t|ada|a\0")));

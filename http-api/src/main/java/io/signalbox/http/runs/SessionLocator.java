@@ -146,7 +146,21 @@ public record SessionLocator(SessionJournalReader journals) {
               ? new Located(plain, first.get())
               : new Located(own, owner);
         };
-    return journals.loadOwners(List.of(own, plain)).thenApply(choose);
+    return loadOwners(own, plain).thenApply(choose);
+  }
+
+  /** A session under the owner's own name takes precedence, so only it makes a search needless. */
+  private CompletionStage<Map<SessionId, Owner>> loadOwners(SessionId own, SessionId plain) {
+    Optional<Owner> ofOwn = journals.findResidentOwner(own);
+    if (ofOwn.isPresent()) {
+      return CompletableFuture.completedStage(Map.of(own, ofOwn.get()));
+    }
+    Optional<Owner> ofPlain = journals.findResidentOwner(plain);
+    return ofPlain.isEmpty()
+        ? journals.loadOwners(List.of(own, plain))
+        : journals
+            .loadOwners(List.of(own))
+            .thenApply(it -> it.isEmpty() ? Map.of(plain, ofPlain.get()) : it);
   }
 
   /** The workflows of every namespace can write to a plain name, unless teams are separated. */

@@ -81,6 +81,11 @@ public interface SessionJournalReader {
   /** Like {@link #findOwner}, but does not block. Concurrent requests share a statement. */
   CompletionStage<Map<SessionId, Owner>> loadOwners(List<SessionId> sessions);
 
+  /** Returns the owner of a session if this node has it in memory. It does not block. */
+  default Optional<Owner> findResidentOwner(SessionId session) {
+    return Optional.empty();
+  }
+
   /** Returns the oldest 500 visible sessions that are paused or hold an undelivered message. */
   List<HaltedSession> findHalted(String tenant, Visibility visibility);
 

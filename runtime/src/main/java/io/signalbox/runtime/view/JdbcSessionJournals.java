@@ -10,6 +10,7 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.agent.ResidentSessionOwners;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SessionOwners;
@@ -41,6 +42,7 @@ import java.util.concurrent.Executor;
 public record JdbcSessionJournals(
     Database database,
     ContentKeyStore keys,
+    ResidentSessionOwners residents,
     StatementBatcher<List<SessionId>, Map<SessionId, Owner>> owners)
     implements SessionJournalReader {
   private static final int PAGE_SIZE = 200;
@@ -65,13 +67,13 @@ public record JdbcSessionJournals(
 
   /** Creates a reader whose batches wait for the work in the queue of {@code callers}. */
   public static JdbcSessionJournals create(
-      Database database, ContentKeyStore keys, Executor callers) {
+      Database database, ContentKeyStore keys, ResidentSessionOwners residents, Executor callers) {
     Executor threads =
         StatementBatcher.viaQueueOf(callers, StatementBatcher.threads("owners", LIMITS.lanes()));
     var owners =
         new StatementBatcher<>(
             database.pool()::getConnection, threads, LIMITS, JdbcSessionJournals::findOwners);
-    return new JdbcSessionJournals(database, keys, owners);
+    return new JdbcSessionJournals(database, keys, residents, owners);
   }
 
   @Override
@@ -113,6 +115,11 @@ public record JdbcSessionJournals(
     return owners
         .submit(sessions)
         .exceptionallyCompose(it -> CompletableFuture.failedStage(Database.refusalFor(it)));
+  }
+
+  @Override
+  public Optional<Owner> findResidentOwner(SessionId session) {
+    return residents.find(session);
   }
 
   /** The first row nearly always names the owner, so few sessions need a search of their own. */
