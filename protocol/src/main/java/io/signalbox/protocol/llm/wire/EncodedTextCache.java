@@ -13,8 +13,8 @@ import java.io.IOException;
  * reach the entry, and the entry goes when the holder drops or erases the text. Thread-safe.
  */
 public final class EncodedTextCache {
-  /** Escaping a shorter text is cheaper than finding it. */
-  static final int MIN_LENGTH = 200;
+  /** Escaping a shorter text each time is cheaper than keeping and finding it. */
+  static final int MIN_LENGTH = 2048;
 
   private static final int ENTRY_OVERHEAD_BYTES = 128;
 

@@ -17,7 +17,7 @@ class EncodedTextCacheTest {
     var cache = new EncodedTextCache(64 << 20);
     Random random = new Random(1);
     ObjectNode body = Json.object();
-    for (int length : new int[] {0, 199, 200, 1_000, 8_000, 70_000, 300}) {
+    for (int length : new int[] {0, 2_047, 2_048, 8_000, 70_000, 3_000}) {
       StringBuilder text = new StringBuilder();
       random.ints(length, 0, CHARACTERS.length()).forEach(i -> text.append(CHARACTERS.charAt(i)));
       body.put("system", text.toString());
