@@ -113,9 +113,8 @@ record AgentSystem(
       command.removeIf(it -> it.startsWith("-XX:AOTCache"));
       command.addAll(List.of(database.url(), database.user(), database.password()));
     } else {
-      // With -S, Python finds only the pinned packages.
-      builder.environment().put("PYTHONPATH", peer.packages().toString());
-      command.addAll(List.of("python3", "-S", "server.py", database.gatewayUrl()));
+      String python = peer.packages().resolve("bin/python").toString();
+      command.addAll(List.of(python, "server.py", database.gatewayUrl()));
     }
     command.add(definition.toAbsolutePath().toString());
     Process process =

@@ -21,14 +21,18 @@ public record PeerInstallation(String id, String pinFile, String output, List<St
     return new PeerInstallation(id, "package-lock.json", "node_modules", command);
   }
 
+  /** Describes a virtual environment that has only the pinned packages. */
   public static PeerInstallation ofPip(String id) {
-    String pip =
-        "python3 -m pip install -q --no-deps --upgrade --target target -r requirements.txt";
-    return new PeerInstallation(id, "requirements.txt", "target", List.of(pip.split(" ")));
+    String script =
+        "python3 -m venv --clear --without-pip target/venv && python3 -m pip --python target/venv"
+            + " install -q --no-deps -r requirements.txt";
+    return new PeerInstallation(id, "requirements.txt", "target/venv", List.of("sh", "-c", script));
   }
 
   public static PeerInstallation ofMaven(String id) {
-    List<String> command = List.of(System.getProperty("signalbox.mvn", "mvn"), "-q", "package");
+    // Without "clean", the jars of earlier versions would stay on the class path.
+    List<String> command =
+        List.of(System.getProperty("signalbox.mvn", "mvn"), "-q", "clean", "package");
     return new PeerInstallation(id, "pom.xml", "target", command);
   }
 
