@@ -13,19 +13,21 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 
 /**
- * Another model gateway, in the version that its folder under {@code bench/peers} pins. Each runs
- * as one process and stores nothing.
+ * Another model gateway, in the version that its folder under {@code bench/peers} pins. None of
+ * them stores anything.
  */
 enum PeerGateway {
   FERRO,
+  LITELLM,
   PORTKEY;
 
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
   String id() {
     return name().toLowerCase(Locale.ROOT);
@@ -33,7 +35,7 @@ enum PeerGateway {
 
   PeerInstallation installation() {
     return switch (this) {
-      case FERRO -> PeerInstallation.ofPip(id());
+      case FERRO, LITELLM -> PeerInstallation.ofPip(id());
       case PORTKEY -> PeerInstallation.ofNpm(id());
     };
   }
@@ -64,7 +66,7 @@ enum PeerGateway {
 
   /** Sets the command and the environment, and returns the headers that a call needs. */
   private String configure(ProcessBuilder builder, int port, URI model) {
-    String key = "fgw_" + UUID.randomUUID().toString().replace("-", "");
+    String key = (this == LITELLM ? "sk-" : "fgw_") + UUID.randomUUID().toString().replace("-", "");
     String authorization = "Authorization: Bearer " + key + "\r\n";
     return switch (this) {
       case FERRO -> {
@@ -91,6 +93,24 @@ enum PeerGateway {
                     "0",
                     "LOG_LEVEL",
                     "error"));
+        yield authorization;
+      }
+      case LITELLM -> {
+        builder.command(
+            installation().packages().resolve("bin/litellm").toString(),
+            "--config=" + installation().folder().resolve("config.yaml"),
+            "--host=127.0.0.1",
+            "--port=" + port,
+            "--num_workers=" + Runtime.getRuntime().availableProcessors());
+        Map<String, String> environment = builder.environment();
+        environment.put("LITELLM_MASTER_KEY", key);
+        environment.put("LITELLM_MODE", "PRODUCTION");
+        environment.put("LITELLM_LOG", "ERROR");
+        environment.put("LITELLM_RUST_FIRST", "true");
+        environment.put("LITELLM_LOCAL_MODEL_COST_MAP", "True");
+        environment.put("LITELLM_LOCAL_ANTHROPIC_BETA_HEADERS", "True");
+        environment.put("OPENAI_BASE_URL", model + "/v1");
+        environment.put("ANTHROPIC_BASE_URL", model.toString());
         yield authorization;
       }
       case PORTKEY -> {
@@ -149,7 +169,10 @@ enum PeerGateway {
 
     @Override
     public void close() {
+      // The workers are listed first, because they have another parent once this process has ended.
+      List<ProcessHandle> workers = process.descendants().toList();
       process.destroyForcibly();
+      workers.forEach(ProcessHandle::destroyForcibly);
     }
   }
 }

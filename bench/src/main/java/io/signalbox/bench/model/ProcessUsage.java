@@ -3,22 +3,23 @@ package io.signalbox.bench.model;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The CPU time and the resident memory of a process, as Linux reports them. */
 public record ProcessUsage(double cpuMs, double residentMiB) {
   private static final int MILLIS_PER_TICK = 10;
 
-  /** Reads the CPU time of a process and its children, living or ended, and its own memory. */
+  /** Reads the usage of a process and its children. The CPU time includes those that ended. */
   public static ProcessUsage of(long pid) {
-    long ticks =
+    List<ProcessHandle> family =
         ProcessHandle.of(pid).stream()
             .flatMap(it -> Stream.concat(Stream.of(it), it.descendants()))
-            .mapToLong(it -> ticks(read(it.pid(), "stat")))
-            .sum();
+            .toList();
+    long ticks = family.stream().mapToLong(it -> ticks(read(it.pid(), "stat"))).sum();
     double residentKiB =
-        read(pid, "status")
-            .lines()
+        family.stream()
+            .flatMap(it -> read(it.pid(), "status").lines())
             .filter(it -> it.startsWith("VmRSS:"))
             .mapToDouble(it -> Double.parseDouble(it.replaceAll("\\D", "")))
             .sum();

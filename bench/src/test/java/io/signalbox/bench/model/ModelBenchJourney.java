@@ -9,7 +9,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A short form of {@code ./signalbox bench model}, without Ferro and Portkey. */
+/** A short form of {@code ./signalbox bench model}, without the other gateways. */
 @Tag("long")
 class ModelBenchJourney {
   @Test
