@@ -61,6 +61,16 @@ public record AlternatingRounds<R>(Map<String, List<R>> bySystem) {
     return MedianRange.of(of(system).stream().mapToDouble(figure)).median();
   }
 
+  /** Subtracts another system's figure from a system's in each round. Both were measured. */
+  public MedianRange difference(String system, String other, ToDoubleFunction<R> figure) {
+    return MedianRange.of(
+        IntStream.range(0, of(system).size())
+            .mapToDouble(
+                i ->
+                    figure.applyAsDouble(of(system).get(i))
+                        - figure.applyAsDouble(of(other).get(i))));
+  }
+
   /**
    * Divides a system's figure by another's in each round. The result is empty if one of them was
    * not measured, or if a divisor is not positive.

@@ -51,7 +51,7 @@ public final class LoopbackNamespace {
   }
 
   /** Whether loopback is the only interface that this process can use. */
-  static boolean isEntered() throws IOException {
+  public static boolean isEntered() throws IOException {
     for (NetworkInterface it : NetworkInterface.networkInterfaces().toList()) {
       if (it.isUp() && !it.isLoopback()) {
         return false;

@@ -27,12 +27,21 @@ record ModelBenchReport(
   /** One of Signalbox's figures, divided by that of another gateway. */
   record GatewayRatio(String figure, String other, AlternatingRounds.MedianRange times) {}
 
-  /** The rounds of one workload, and the ratios between Signalbox and the other gateways. */
+  /** The milliseconds by which a gateway's percentiles exceed those of direct calls. */
+  record GatewayOverhead(
+      String gateway, AlternatingRounds.MedianRange p50Ms, AlternatingRounds.MedianRange p99Ms) {}
+
+  /**
+   * The rounds of one workload, and the ratios between Signalbox and the other gateways.
+   *
+   * @param added empty except for a lone caller, because many callers also wait for each other
+   */
   record WorkloadTable(
       String workload,
       String title,
       AlternatingRounds<WorkloadResult> rounds,
-      List<GatewayRatio> ratios) {
+      List<GatewayRatio> ratios,
+      List<GatewayOverhead> added) {
     private static final List<Map.Entry<String, ToDoubleFunction<WorkloadResult>>> FIGURES =
         List.of(
             Map.entry("p50", WorkloadResult::p50Ms),
@@ -51,7 +60,24 @@ record ModelBenchReport(
           }
         }
       }
-      return new WorkloadTable(workload.id(), workload.title(), rounds, ratios);
+      List<GatewayOverhead> added = workload == ModelWorkload.LONE ? overheads(rounds) : List.of();
+      return new WorkloadTable(workload.id(), workload.title(), rounds, ratios, added);
+    }
+
+    private static List<GatewayOverhead> overheads(AlternatingRounds<WorkloadResult> rounds) {
+      List<String> answering =
+          rounds.bySystem().keySet().stream()
+              .filter(it -> rounds.of(it).stream().noneMatch(WorkloadResult::hasFailed))
+              .toList();
+      return answering.stream()
+          .filter(it -> !it.equals(DIRECT) && answering.contains(DIRECT))
+          .map(
+              it ->
+                  new GatewayOverhead(
+                      it,
+                      rounds.difference(it, DIRECT, WorkloadResult::p50Ms),
+                      rounds.difference(it, DIRECT, WorkloadResult::p99Ms)))
+          .toList();
     }
 
     /** Formats the sums of the calls and the medians of the other figures. */
@@ -63,6 +89,11 @@ record ModelBenchReport(
       for (GatewayRatio it : ratios) {
         text.append(
             "  signalbox / %s, %s: %s\n".formatted(it.other(), it.figure(), it.times().describe()));
+      }
+      for (GatewayOverhead it : added) {
+        text.append(
+            "  %s adds %s at p50 and %s at p99\n"
+                .formatted(it.gateway(), it.p50Ms().describe(), it.p99Ms().describe()));
       }
       return text.toString();
     }

@@ -252,7 +252,8 @@ final class ModelBenchRunner {
   private void measureWarm(WorkloadDriver signalbox, List<ModelWorkload> workloads)
       throws IOException, InterruptedException {
     compare(Map.of(SIGNALBOX, signalbox));
-    for (ModelWorkload workload : List.of(ModelWorkload.SUSTAINED, ModelWorkload.OPEN)) {
+    for (ModelWorkload workload :
+        List.of(ModelWorkload.FUNCTION, ModelWorkload.SUSTAINED, ModelWorkload.OPEN)) {
       if (workloads.contains(workload)) {
         measureAlone(workload, signalbox);
       }
@@ -268,7 +269,9 @@ final class ModelBenchRunner {
 
   private void checkBudget(SignalboxUnderTest node) throws IOException {
     double spent = node.spent();
-    if (spent <= 0 && !results.isEmpty()) {
+    boolean calledModel =
+        results.stream().anyMatch(it -> !it.workload().equals(ModelWorkload.FUNCTION.id()));
+    if (spent <= 0 && calledModel) {
       throw new IOException("The budget counted no money, so it did not apply to the calls.");
     }
     note(String.format(Locale.ROOT, "signalbox counted $%.2f against the budget.", spent));

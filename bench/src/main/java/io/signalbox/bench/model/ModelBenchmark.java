@@ -12,7 +12,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Sends agent traffic to a stand-in model: directly, through Signalbox and through two other
+ * Sends agent traffic to a stand-in model: directly, through Signalbox and through three other
  * gateways. Exits with 1 if Signalbox misses a target.
  */
 public final class ModelBenchmark implements Benchmark {
@@ -37,6 +37,10 @@ public final class ModelBenchmark implements Benchmark {
   @Override
   public int run(BenchmarkOptions options) throws IOException, InterruptedException {
     ModelBenchPlan plan = ModelBenchPlan.of(options);
+    if (plan.includes(ModelBenchPlan.SIGNALBOX, ModelWorkload.FUNCTION)
+        && !LoopbackNamespace.isEntered()) {
+      ProtectedFunctionCaller.install();
+    }
     OptionalInt exitCode =
         LoopbackNamespace.rerunInside(
             "model", options, plan.peers().stream().map(PeerGateway::installation).toList());

@@ -85,6 +85,7 @@ final class ModelTargets {
                     "every other call is refused with Retry-After",
                     calls.refused() == calls.failed(),
                     calls.refused() + " of " + calls.failed()));
+        case LONE -> List.of(allAnswered());
         case CODING -> withinFerrosCpuTime(1);
         case SUPPORT, CODING_PROTECTED -> withinFerrosCpuTime(2);
         case SUPPORT_PROTECTED -> withinFerrosCpuTime(4);
@@ -108,7 +109,7 @@ final class ModelTargets {
                   calls.peakOpen() == total,
                   calls.peakOpen() + " of " + total));
         }
-        case IDLE, SUSTAINED, STORAGE, TURNS -> List.of();
+        case IDLE, FUNCTION, SUSTAINED, STORAGE, TURNS -> List.of();
       };
     }
 

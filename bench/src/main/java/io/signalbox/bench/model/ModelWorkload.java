@@ -6,11 +6,13 @@ import java.util.Locale;
 enum ModelWorkload {
   COLD("1 kB at 150 calls/s from the moment a node is ready"),
   IDLE("A node without calls"),
+  LONE("One support agent with the defaults"),
   SUPPORT("Support agents with the defaults"),
   SUPPORT_PROTECTED("Support agents with enforced taint tracking and the PII guardrail"),
   CODING("Coding agents of 100 to 400 kB with the defaults"),
   CODING_PROTECTED("Coding agents of 100 to 400 kB with the starter policy"),
   AGENTS("Streaming agents of 100 kB, added time to the first token"),
+  FUNCTION("A protected Python function with one caller, added time"),
   SUSTAINED("1 kB at 1,000 calls/s"),
   OPEN("Open streams of slow tokens, added time to the first token"),
   OVERLOAD("1 kB at twice the rate that a warm node can serve"),
@@ -41,7 +43,7 @@ enum ModelWorkload {
 
   /** Whether it plays whole sessions of agents that call tools. */
   boolean playsSessions() {
-    return this == SUPPORT || this == SUPPORT_PROTECTED || isCoding();
+    return this == LONE || this == SUPPORT || this == SUPPORT_PROTECTED || isCoding();
   }
 
   boolean isCoding() {

@@ -68,11 +68,13 @@ final class WorkloadDriver {
         try (Closeable _ = gateway.protect(workload)) {
           sent.add(playSessions(workload, traffic, WARM_UP_CALLERS, part));
         }
+      } else if (workload == ModelWorkload.FUNCTION) {
+        sent.add(ProtectedFunctionCaller.call(gateway.target(), part));
       }
     }
     TrafficGenerator warmUpTraffic =
         new TrafficGenerator(gateway.target(), model, warmUpSeeds.nextLong());
-    if (!planned.stream().allMatch(ModelWorkload::playsSessions)) {
+    if (!planned.stream().allMatch(it -> it.playsSessions() || it == ModelWorkload.FUNCTION)) {
       sent.add(warmUpTraffic.saturate(WARM_UP_CALLERS, SMALL_BYTES, part.multipliedBy(2)));
     }
     if (plan.includes(name, ModelWorkload.OVERLOAD)) {
@@ -166,6 +168,8 @@ final class WorkloadDriver {
     return switch (workload) {
       case COLD, JOIN -> traffic.fixedRate(COLD_RATE, SMALL_BYTES, rounds(2), oldNodeRuns);
       case SUSTAINED -> traffic.fixedRate(SUSTAINED_RATE, SMALL_BYTES, rounds(12));
+      case FUNCTION -> ProtectedFunctionCaller.call(gateway.target(), rounds(4));
+      case LONE -> playSessions(workload, traffic, 1, plan.round());
       case SUPPORT, SUPPORT_PROTECTED ->
           playSessions(workload, traffic, SUPPORT_CALLERS, plan.round());
       case CODING, CODING_PROTECTED ->

@@ -45,6 +45,7 @@ public final class BudgetedModelAccess {
         Map.of("models", List.of("openai/*", "anthropic/*"), "budget", "100000/month"));
     List<String> scopes =
         List.of(
+            "mcp:read",
             "mcp:write",
             "model:openai/gpt-4o:call",
             "model:anthropic/" + StandInModelServer.MESSAGES_MODEL + ":call");
