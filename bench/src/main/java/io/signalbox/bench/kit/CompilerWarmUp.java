@@ -70,6 +70,11 @@ public record CompilerWarmUp(String system, double seconds, boolean quiet, doubl
     return result;
   }
 
+  /** Returns the processor time that the living compiler threads of a JVM have used so far. */
+  public static Duration compilerTime(long pid) {
+    return Duration.ofNanos(new CompilerThreads(pid, Map.of()).usedSince().running());
+  }
+
   public String describe() {
     if (seconds == 0) {
       return system + " was not warmed up.";

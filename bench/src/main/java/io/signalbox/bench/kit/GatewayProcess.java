@@ -64,7 +64,7 @@ public final class GatewayProcess implements AutoCloseable {
   }
 
   /** Starts the gateway from another build. */
-  static GatewayProcess start(
+  public static GatewayProcess start(
       String classPath,
       Path data,
       BenchPostgres.DatabaseHandle database,

@@ -9,11 +9,11 @@ import java.nio.file.Path;
  * Gives the load generator and the stand-in model the last core, and a node with its database the
  * others. Closing it returns all cores to this process. It needs Linux and {@code taskset}.
  */
-record CoreAssignment(BigInteger allowed) implements AutoCloseable {
+public record CoreAssignment(BigInteger allowed) implements AutoCloseable {
   private static final String MASK_FIELD = "Cpus_allowed:";
   private static final int ATTEMPTS = 5;
 
-  static CoreAssignment ofThisProcess() throws IOException {
+  public static CoreAssignment ofThisProcess() throws IOException {
     String mask =
         Files.readAllLines(Path.of("/proc/self/status")).stream()
             .filter(it -> it.startsWith(MASK_FIELD))
@@ -45,7 +45,7 @@ record CoreAssignment(BigInteger allowed) implements AutoCloseable {
     return allowed.clearBit(allowed.bitLength() - 1);
   }
 
-  private static void assign(ProcessHandle process, BigInteger cores) throws IOException {
+  public static void assign(ProcessHandle process, BigInteger cores) throws IOException {
     ProcessBuilder taskset =
         new ProcessBuilder("taskset", "-a", "-p", cores.toString(16), Long.toString(process.pid()))
             .redirectErrorStream(true)

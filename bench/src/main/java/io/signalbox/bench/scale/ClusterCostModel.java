@@ -1,5 +1,6 @@
 package io.signalbox.bench.scale;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.bench.scale.OperationCostMeter.Cost;
 import java.util.function.ToDoubleFunction;
 
@@ -11,7 +12,8 @@ import java.util.function.ToDoubleFunction;
  * @param local the cost on a single node
  * @param clustered the cost in a cluster of the measured size
  * @param apart the cost when as many independent gateways share the machine, which causes the same
- *     contention without any coordination
+ *     contention without any coordination, or that of one node with the same load as each of the
+ *     cluster's
  */
 record ClusterCostModel(Cost local, Cost clustered, Cost apart, int measuredNodes) {
   static final int PROCESSORS_PER_NODE = 2;
@@ -36,6 +38,14 @@ record ClusterCostModel(Cost local, Cost clustered, Cost apart, int measuredNode
 
   double databaseProcessors(int nodes) {
     return perSecond(nodes) * predict(nodes, Cost::databaseMs) / 1000;
+  }
+
+  /** Adds the prediction for a cluster of this size to a row of the report. */
+  ObjectNode addTo(ObjectNode row, int nodes) {
+    return row.put("perSecond", Math.round(perSecond(nodes)))
+        .put("nodesLimit", Math.round(nodesLimit(nodes)))
+        .put("readerLimit", Math.round(readerLimit()))
+        .put("databaseProcessors", (long) Math.ceil(databaseProcessors(nodes)));
   }
 
   private double predict(int nodes, ToDoubleFunction<Cost> millis) {

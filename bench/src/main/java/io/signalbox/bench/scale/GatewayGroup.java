@@ -23,7 +23,7 @@ final class GatewayGroup implements AutoCloseable {
   private static final int MIN_WARM_UP_OPERATIONS = 600;
   private static final int MAX_WINDOWS = 20;
   private static final Duration METRICS_DELAY = Duration.ofSeconds(6);
-  private static final List<String> FLAGS =
+  static final List<String> FLAGS =
       List.of(
           "-Xms512m",
           "-Xmn320m",
@@ -89,19 +89,22 @@ final class GatewayGroup implements AutoCloseable {
       // The optimizing compiler would use more processor time than the operations.
       flags.add("-XX:TieredStopAtLevel=1");
     }
-    String classPath =
-        options
-            .text("build")
-            .map(GatewayProcess::classPath)
-            .orElse(GatewayProcess.CURRENT_CLASS_PATH);
     databases.add(postgres.createDatabase(name));
     BenchCluster cluster =
         BenchCluster.start(
-            scratch.folder().resolve(name), databases.getLast(), flags, classPath, size);
+            scratch.folder().resolve(name), databases.getLast(), flags, classPath(options), size);
     clusters.add(cluster);
     try (BenchHttpConnection connection = cluster.running().getFirst().startServer().connect()) {
       ScaleOperation.deploy(connection);
     }
+  }
+
+  /** Returns the class path of the build that is measured. */
+  static String classPath(BenchmarkOptions options) {
+    return options
+        .text("build")
+        .map(GatewayProcess::classPath)
+        .orElse(GatewayProcess.CURRENT_CLASS_PATH);
   }
 
   /** Starts gateways of one node each. */

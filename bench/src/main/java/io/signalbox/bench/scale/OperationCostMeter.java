@@ -4,6 +4,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Multisets;
 import io.signalbox.bench.kit.BenchHttpConnection;
+import io.signalbox.bench.kit.BenchPostgres;
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.boot.postgres.RetryPause;
 import io.signalbox.runtime.storage.Sql;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Measures the statements and the processor time of operations, beyond those of the idle nodes. The
@@ -47,7 +49,8 @@ final class OperationCostMeter {
   private static final Duration REQUEST_INTERVAL = Duration.ofMillis(500);
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(5);
 
-  private final GatewayGroup gateways;
+  private final List<BenchPostgres.DatabaseHandle> databases;
+  private final Supplier<ProcessorTime> processorTime;
   private final double idleStatementsPerSecond;
   private final ProcessorTime idlePerSecond;
 
@@ -67,19 +70,29 @@ final class OperationCostMeter {
     }
   }
 
+  /** Applies load, and returns the number of operations that it has completed. */
+  interface CountedLoad {
+    long run() throws IOException, InterruptedException;
+  }
+
   /** Observes the idle gateways for this long. */
-  OperationCostMeter(GatewayGroup gateways, Duration idleTime) throws IOException {
-    this.gateways = gateways;
-    for (var database : gateways.databases()) {
+  OperationCostMeter(
+      List<BenchPostgres.DatabaseHandle> databases,
+      Supplier<ProcessorTime> processorTime,
+      Duration idleTime)
+      throws IOException {
+    this.databases = databases;
+    this.processorTime = processorTime;
+    for (var database : databases) {
       database.execute("create extension if not exists pg_stat_statements");
     }
     awaitViews();
     RetryPause.of(SETTLING);
     Multiset<String> statements = statements();
     long startedAt = System.nanoTime();
-    ProcessorTime before = gateways.processorTime();
+    ProcessorTime before = processorTime.get();
     RetryPause.of(idleTime);
-    idlePerSecond = gateways.processorTime().since(before, secondsSince(startedAt));
+    idlePerSecond = processorTime.get().since(before, secondsSince(startedAt));
     idleStatementsPerSecond = countSince(statements) / secondsSince(startedAt);
   }
 
@@ -92,38 +105,47 @@ final class OperationCostMeter {
   }
 
   /** Sends single requests to the nodes in turn, so that no statement serves two of them. */
-  double statementsOf(ScaleOperation operation, Duration time) throws IOException {
+  double statementsOf(GatewayGroup gateways, ScaleOperation operation, Duration time)
+      throws IOException, InterruptedException {
     RetryPause.of(SETTLING);
+    return statementsOf(
+        () -> {
+          int completed = 0;
+          for (int i = 0; i < time.dividedBy(REQUEST_INTERVAL); i++) {
+            try (BenchHttpConnection client = gateways.connect(i)) {
+              completed += operation.request(client) ? operation.perRequest() : 0;
+            }
+            RetryPause.of(REQUEST_INTERVAL);
+          }
+          RetryPause.of(SETTLING);
+          return completed;
+        });
+  }
+
+  double statementsOf(CountedLoad load) throws IOException, InterruptedException {
     Multiset<String> before = statements();
     long startedAt = System.nanoTime();
-    int completed = 0;
-    for (int i = 0; i < time.dividedBy(REQUEST_INTERVAL); i++) {
-      try (BenchHttpConnection client = gateways.connect(i)) {
-        completed += operation.request(client) ? operation.perRequest() : 0;
-      }
-      RetryPause.of(REQUEST_INTERVAL);
-    }
-    RetryPause.of(SETTLING);
+    long completed = load.run();
     return (countSince(before) - idleStatementsPerSecond * secondsSince(startedAt)) / completed;
   }
 
   /** Applies load while the journal's reader is locked out, and then lets it catch up alone. */
-  Cost costOf(ScaleOperation operation, Duration time) throws IOException, InterruptedException {
+  Cost costOf(CountedLoad load) throws IOException, InterruptedException {
     awaitViews();
     List<Connection> locks = new ArrayList<>();
     try {
       long count = 0;
       ProcessorTime shared;
       try {
-        for (var database : gateways.databases()) {
+        for (var database : databases) {
           locks.add(database.connect());
           locks.getLast().setAutoCommit(false);
           Sql.execute(locks.getLast(), "select from view_offset where name = 'views' for update");
         }
         long startedAt = System.nanoTime();
-        ProcessorTime before = gateways.processorTime();
+        ProcessorTime before = processorTime.get();
         while (count < MIN_OPERATIONS) {
-          count += gateways.load(operation, time).operations();
+          count += load.run();
         }
         shared = usedSince(before, startedAt, count);
       } finally {
@@ -132,7 +154,7 @@ final class OperationCostMeter {
         }
       }
       long startedAt = System.nanoTime();
-      ProcessorTime before = gateways.processorTime();
+      ProcessorTime before = processorTime.get();
       awaitViews();
       return new Cost(shared, usedSince(before, startedAt, count));
     } catch (SQLException e) {
@@ -141,14 +163,15 @@ final class OperationCostMeter {
   }
 
   private ProcessorTime usedSince(ProcessorTime before, long startedAt, long count) {
-    return gateways
-        .processorTime()
+    return processorTime
+        .get()
         .since(before.plus(idlePerSecond, secondsSince(startedAt)), (double) count);
   }
 
-  private void awaitViews() throws IOException {
+  /** Waits until the journal's reader has caught up. */
+  void awaitViews() throws IOException {
     long startedAt = System.nanoTime();
-    for (var database : gateways.databases()) {
+    for (var database : databases) {
       try (Connection connection = database.connect()) {
         while (Sql.exists(connection, UNREAD)) {
           if (System.nanoTime() - startedAt > CATCH_UP_TIMEOUT.toNanos()) {
@@ -174,7 +197,7 @@ final class OperationCostMeter {
 
   private Multiset<String> statements() throws IOException {
     Multiset<String> all = HashMultiset.create();
-    for (var database : gateways.databases()) {
+    for (var database : databases) {
       try (Connection connection = database.connect()) {
         Sql.forEach(
             connection, STATEMENTS, row -> all.add(row.getString("text"), row.getInt("calls")));

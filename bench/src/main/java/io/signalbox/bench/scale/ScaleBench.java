@@ -20,15 +20,20 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Measures runs, turns and messages on clusters of several sizes on this machine, and the cost of a
  * very large number of waiting runs. The nodes share the processors with the database and the
  * callers, so more nodes cannot do more work here. The results show the overhead of clustering.
+ * Only the part {@code pinned} gives each node a core of its own.
  */
 public final class ScaleBench implements Benchmark {
   private static final List<String> PARTS =
       List.of("nodes", "readers", "waiting", "statements", "cpu", "apart", "delays");
+
+  /** This part needs Linux and a quiet machine, so it runs only if it is named. */
+  private static final String PINNED = "pinned";
 
   /** The rows of these tables are printed without a name, as scripts expect them. */
   private static final Set<String> UNNAMED_TABLES = Set.of("nodes", "model", "readers", "waiting");
@@ -51,12 +56,15 @@ public final class ScaleBench implements Benchmark {
 
   @Override
   public Set<String> options() {
-    return Set.of("nodes", "waiting", "seconds", "parts", "build");
+    return Set.of("nodes", "waiting", "seconds", "parts", "build", "warmup");
   }
 
   @Override
   public int run(BenchmarkOptions options) throws IOException, InterruptedException {
-    List<String> parts = options.someOf("parts", PARTS);
+    List<String> parts = 
+        options.text("parts").isEmpty()
+            ? PARTS
+            : options.someOf("parts", Stream.concat(PARTS.stream(), Stream.of(PINNED)).toList());
     try (ScratchDirectory scratch = ScratchDirectory.create();
         BenchPostgres postgres =
             BenchPostgres.start(
@@ -82,6 +90,12 @@ public final class ScaleBench implements Benchmark {
         }
       }
       measureOperations(options, parts, scratch, postgres);
+      if (parts.contains(PINNED)) {
+        int maxNodes = Arrays.stream(numbers(options.text("nodes").orElse("4"))).max().orElseThrow();
+        try (PinnedCluster cluster = new PinnedCluster(postgres, scratch, options)) {
+          new PinnedNodesMeter(cluster, maxNodes, options, (table, row) -> report(options, table, row)).run();
+        }
+      }
     }
     if (options.json()) {
       System.out.println(result);
@@ -130,7 +144,7 @@ public final class ScaleBench implements Benchmark {
     for (ScaleOperation operation : ScaleOperation.values()) {
       gateways.warmUp(operation, window(options));
     }
-    return new OperationCostMeter(gateways, Duration.ofSeconds(options.quick() ? 20 : 60));
+    return new OperationCostMeter(gateways.databases(), gateways::processorTime, Duration.ofSeconds(options.quick() ? 20 : 60));
   }
 
   private void measureCluster(
@@ -149,11 +163,11 @@ public final class ScaleBench implements Benchmark {
     if (parts.contains("statements")) {
       for (ScaleOperation operation : ScaleOperation.values()) {
         reportStatements(
-            options, new Subject(operation, size), meter.statementsOf(operation, window(options)));
+            options, new Subject(operation, size), meter.statementsOf(cluster, operation, window(options)));
       }
     }
     if (parts.contains("cpu")) {
-      costs.putAll(measureCosts(options, "cpu", meter, size));
+      costs.putAll(measureCosts(options, "cpu", cluster, meter, size));
     }
   }
 
@@ -176,15 +190,16 @@ public final class ScaleBench implements Benchmark {
   }
 
   private Map<Subject, OperationCostMeter.Cost> measureCosts(
-      BenchmarkOptions options, String table, OperationCostMeter meter, int size)
+      BenchmarkOptions options, String table, GatewayGroup gateways, OperationCostMeter meter, int size)
       throws IOException, InterruptedException {
     Map<Subject, OperationCostMeter.Cost> found = new HashMap<>();
     for (ScaleOperation operation : ScaleOperation.values()) {
       Subject subject = new Subject(operation, size);
+      OperationCostMeter.CountedLoad load = () -> gateways.load(operation, window(options)).operations();
       if (!options.quick()) {
-        var _ = meter.costOf(operation, window(options)); // This pass warms up the full batches.
+        var _ = meter.costOf(load); // This pass warms up the full batches.
       }
-      OperationCostMeter.Cost cost = meter.costOf(operation, window(options));
+      OperationCostMeter.Cost cost = meter.costOf(load);
       found.put(subject, cost);
       report(
           options,
@@ -214,15 +229,7 @@ public final class ScaleBench implements Benchmark {
       var model =
           new ClusterCostModel(local, clustered, costsApart.getOrDefault(subject, local), size);
       for (int nodes : PREDICTED_NODES) {
-        report(
-            options,
-            "prediction",
-            new Subject(operation, nodes)
-                .row()
-                .put("perSecond", Math.round(model.perSecond(nodes)))
-                .put("nodesLimit", Math.round(model.nodesLimit(nodes)))
-                .put("readerLimit", Math.round(model.readerLimit()))
-                .put("databaseProcessors", (long) Math.ceil(model.databaseProcessors(nodes))));
+        report(options, "prediction", model.addTo(new Subject(operation, nodes).row(), nodes));
       }
     }
   }
@@ -259,7 +266,7 @@ public final class ScaleBench implements Benchmark {
       throws IOException, InterruptedException {
     try (GatewayGroup gateways = new GatewayGroup(postgres, options)) {
       gateways.addIndependent(scratch, "apart", size);
-      costsApart.putAll(measureCosts(options, "apart", warmUp(options, gateways), size));
+      costsApart.putAll(measureCosts(options, "apart", gateways, warmUp(options, gateways), size));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.signalbox.bench.traffic;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.bench.conversations.RecordedConversation.Reply;
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.protocol.Json;
@@ -12,6 +13,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +26,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.DoubleAdder;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 
 /**
@@ -86,7 +89,10 @@ public final class StandInModelServer implements AutoCloseable {
     return listen(new StandInModelServer(Optional.empty()));
   }
 
-  /** Starts a model that reads each request, and answers at once with the script's choice. */
+  /**
+   * Starts a model that reads each request, and answers at once with the script's choice. If the
+   * request asks for a stream, each word of the choice is one token.
+   */
   public static StandInModelServer start(UnaryOperator<JsonNode> script) throws IOException {
     return listen(new StandInModelServer(Optional.of(script)));
   }
@@ -161,7 +167,7 @@ public final class StandInModelServer implements AutoCloseable {
         billedMicros.add(
             2.5 * promptTokens(request.bytes) + 10 * (request.streams ? pace.tokens() : 1));
         if (request.streams) {
-          stream(out, request.bytes, pace);
+          stream(out, request.bytes, pace, _ -> TOKEN_CHUNK, "stop");
         } else {
           answer(out, request.bytes, CHOICE);
         }
@@ -171,7 +177,8 @@ public final class StandInModelServer implements AutoCloseable {
     }
   }
 
-  private void answerAgent(OutputStream out, String line, String body) throws IOException {
+  private void answerAgent(OutputStream out, String line, String body)
+      throws IOException, InterruptedException {
     Optional<Reply> reply = findTicket(body).map(expected::get);
     if (line.startsWith(TOOL_REQUEST)) {
       String tool = line.substring(TOOL_REQUEST.length(), line.lastIndexOf(' '));
@@ -184,7 +191,13 @@ public final class StandInModelServer implements AutoCloseable {
     } else if (reply.isPresent()) {
       answer(out, body.length(), AgentWireFormat.chatChoice(reply.get()).toString());
     } else if (script.isPresent() && line.contains(AgentWireFormat.CHAT.path())) {
-      answer(out, body.length(), script.get().apply(Json.MAPPER.readTree(body)).toString());
+      JsonNode request = Json.MAPPER.readTree(body);
+      JsonNode choice = script.get().apply(request);
+      if (request.path("stream").asBoolean()) {
+        streamChoice(out, body.length(), choice);
+      } else {
+        answer(out, body.length(), choice.toString());
+      }
     } else {
       out.write(NOT_FOUND);
     }
@@ -236,16 +249,35 @@ public final class StandInModelServer implements AutoCloseable {
                 + body));
   }
 
-  private void stream(OutputStream out, int requestBytes, TokenPace pace)
+  /** The first token has the role and all tool calls. */
+  private void streamChoice(OutputStream out, int requestBytes, JsonNode choice)
+      throws IOException, InterruptedException {
+    ObjectNode opening = choice.path("message").deepCopy();
+    JsonNode toolCalls = opening.path("tool_calls");
+    for (int i = 0; i < toolCalls.size(); i++) {
+      ((ObjectNode) toolCalls.get(i)).put("index", i);
+    }
+    List<String> words = List.of(opening.path("content").asText("").split("(?<= )", -1));
+    IntFunction<byte[]> tokens =
+        i -> {
+          JsonNode delta = (i == 0 ? opening : Json.object()).put("content", words.get(i));
+          return bytes(chunk(event("[{\"index\":0,\"delta\":" + delta + "}]")));
+        };
+    var paced = new TokenPace(pace.firstToken(), words.size(), pace.interval());
+    stream(out, requestBytes, paced, tokens, choice.path("finish_reason").asText());
+  }
+
+  private void stream(
+      OutputStream out, int requestBytes, TokenPace pace, IntFunction<byte[]> tokens, String finish)
       throws IOException, InterruptedException {
     long first = System.nanoTime() + pace.firstToken().toNanos();
     DueTime.await(first);
     out.write(STREAM_HEAD);
-    out.write(TOKEN_CHUNK);
-    sendLaterTokens(out, first, pace);
+    out.write(tokens.apply(0));
+    sendLaterTokens(out, first, pace, tokens);
     out.write(
         bytes(
-            chunk(event("[{\"index\":0,\"delta\":{},\"finish_reason\":\"stop\"}]"))
+            chunk(event("[{\"index\":0,\"delta\":{},\"finish_reason\":\"" + finish + "\"}]"))
                 + chunk(event("[]" + usage(requestBytes, pace.tokens())))
                 + chunk(END_OF_STREAM + "\n\n")
                 + chunk("")));
@@ -256,14 +288,14 @@ public final class StandInModelServer implements AutoCloseable {
    * virtual thread for each. A whole stream fits into a socket's buffer, so a slow reader does not
    * block it.
    */
-  private void sendLaterTokens(OutputStream out, long first, TokenPace pace)
+  private void sendLaterTokens(OutputStream out, long first, TokenPace pace, IntFunction<byte[]> tokens)
       throws InterruptedException {
     CountDownLatch remaining = new CountDownLatch(pace.tokens() - 1);
     Runnable send =
         () -> {
           if (remaining.getCount() > 0) {
             try {
-              out.write(TOKEN_CHUNK);
+              out.write(tokens.apply(pace.tokens() - (int) remaining.getCount()));
               remaining.countDown();
             } catch (IOException _) {
               // The stream's own thread meets the same error when it writes the last events.

@@ -3,6 +3,8 @@ package io.signalbox.bench.traffic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.bench.conversations.RecordedConversation.Reply;
+import io.signalbox.bench.kit.BenchHttpConnection;
 import io.signalbox.protocol.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -30,6 +32,22 @@ class TrafficGeneratorTest {
       assertThat(agents.answered()).isEqualTo(2);
       assertThat(agents.p50Ms()).isGreaterThanOrEqualTo(20);
       assertThat(model.calls()).isEqualTo(5 + 4 + 3 + 2);
+    }
+  }
+
+  @Test
+  void aScriptsChoiceIsStreamedWordByWord() throws Exception {
+    JsonNode choice = AgentWireFormat.chatChoice(new Reply("It is late.", List.of()));
+    try (StandInModelServer model = StandInModelServer.start(_ -> choice);
+        BenchHttpConnection client = BenchHttpConnection.open(model.address(), "")) {
+      model.setPace(FAST);
+      String events =
+          client.post("/v1/chat/completions", "{\"stream\": true}", "application/json").body();
+      List<String> tokens = new ArrayList<>();
+      for (String event : events.lines().filter(it -> it.startsWith("data: {")).toList()) {
+        tokens.addAll(Json.MAPPER.readTree(event.substring(6)).findValuesAsText("content"));
+      }
+      assertThat(tokens).containsExactly("It ", "is ", "late.");
     }
   }
 
