@@ -98,7 +98,9 @@ final class PinnedCluster implements AutoCloseable {
     if (options.quick() || index >= COMPILED_NODES) {
       flags.add("-XX:TieredStopAtLevel=1");
     }
-    String[] arguments = {"--port", "" + port, "--nodes", "" + MAX_NODES, "--node-index", "" + (index + 1)};
+    String[] arguments = {
+      "--port", "" + port, "--nodes", "" + MAX_NODES, "--node-index", "" + (index + 1)
+    };
     GatewayProcess process =
         GatewayProcess.start(GatewayGroup.classPath(options), data, database, flags, arguments);
     BigInteger allowed = machine.allowed();
@@ -195,9 +197,11 @@ final class PinnedCluster implements AutoCloseable {
   }
 
   private static NodeWork workOf(long pid, long modelCalls) {
-    Duration total = ProcessHandle.of(pid).flatMap(it -> it.info().totalCpuDuration()).orElseThrow();
+    Duration total =
+        ProcessHandle.of(pid).flatMap(it -> it.info().totalCpuDuration()).orElseThrow();
     Duration compiler = CompilerWarmUp.compilerTime(pid);
-    return new NodeWork(total.minus(compiler).toNanos() / 1e6, compiler.toNanos() / 1e6, modelCalls);
+    return new NodeWork(
+        total.minus(compiler).toNanos() / 1e6, compiler.toNanos() / 1e6, modelCalls);
   }
 
   @Override

@@ -44,7 +44,15 @@ final class PinnedNodesMeter {
   private final Duration warmUpLimit;
   private final Map<RoundKind, ProcessorTime> costs = new HashMap<>();
 
-  private record RoundKind(TurnWorkload workload, int nodes, boolean isFull) {
+  private enum LoadLevel {
+    LIGHT,
+    /** The database and the load generator share the nodes' cores. */
+    FULL_SHARED,
+    /** They have the other cores. */
+    FULL_APART
+  }
+
+  private record RoundKind(TurnWorkload workload, int nodes, LoadLevel level) {
     ObjectNode row() {
       return Json.object().put("nodes", nodes).put("workload", workload.label());
     }
@@ -57,7 +65,10 @@ final class PinnedNodesMeter {
 
   /** {@code report} receives each row with the name of its table. */
   PinnedNodesMeter(
-      PinnedCluster cluster, int maxNodes, BenchmarkOptions options, BiConsumer<String, ObjectNode> report) {
+      PinnedCluster cluster,
+      int maxNodes,
+      BenchmarkOptions options,
+      BiConsumer<String, ObjectNode> report) {
     this.cluster = cluster;
     this.maxNodes = Math.clamp(maxNodes, PinnedCluster.COMPILED_NODES, PinnedCluster.MAX_NODES);
     this.options = options;
@@ -114,7 +125,9 @@ final class PinnedNodesMeter {
     cluster.assignOthers(cluster.nodeCores());
     var meter =
         new OperationCostMeter(
-            List.of(cluster.database()), cluster::processorTime, window.multipliedBy(2).dividedBy(3));
+            List.of(cluster.database()),
+            cluster::processorTime,
+            window.multipliedBy(2).dividedBy(3));
     report.accept(
         "pinnedIdle",
         Json.object()
@@ -125,14 +138,9 @@ final class PinnedNodesMeter {
       measureLightLoad(workload, meter);
     }
     if (cluster.size() <= PinnedCluster.COMPILED_NODES) {
-      // The prediction uses the last round, in which a node has its core to itself.
-      for (BigInteger others : List.of(cluster.nodeCores(), cluster.spareCores())) {
-        if (others.bitCount() > 0) {
-          cluster.assignOthers(others);
-          for (TurnWorkload workload : TurnWorkload.values()) {
-            measureFullLoad(workload, meter, others.or(cluster.nodeCores()).bitCount());
-          }
-        }
+      measureFullLoad(LoadLevel.FULL_SHARED, cluster.nodeCores(), meter);
+      if (cluster.spareCores().bitCount() > 0) {
+        measureFullLoad(LoadLevel.FULL_APART, cluster.spareCores(), meter);
       }
     }
     return meter;
@@ -152,29 +160,40 @@ final class PinnedNodesMeter {
                   });
           row.put("statements", Math.round(statements * 10) / 10.0);
         };
-    report.accept("pinnedLight", measure(new RoundKind(workload, cluster.size(), false), load));
+    report.accept(
+        "pinnedLight", measure(new RoundKind(workload, cluster.size(), LoadLevel.LIGHT), load));
   }
 
-  private void measureFullLoad(TurnWorkload workload, OperationCostMeter meter, int cores)
+  private void measureFullLoad(LoadLevel level, BigInteger otherCores, OperationCostMeter meter)
       throws IOException, InterruptedException {
-    int callers = workload.callersPerCore * Math.min(cores, PinnedCluster.COMPILED_NODES);
-    RoundLoad load =
-        (round, row) -> {
-          double perSecond = round.saturate(options.quick() ? callers / 8 : callers, workload.ramp, window);
-          meter.awaitViews();
-          row.put("cores", cores).put("perSecond", Math.round(perSecond));
-        };
-    RoundKind kind = new RoundKind(workload, cluster.size(), true);
-    ObjectNode row = measure(kind, load);
-    ProcessorTime cost = costOf(kind);
-    double totalMs = cost.nodesMs() + cost.databaseMs() + cost.callersMs();
-    row.put("nodesLimit", Math.round(kind.nodes() * 1000 / cost.nodesMs()))
-        .put("coresLimit", Math.round(cores * 1000 / totalMs));
-    report.accept("pinnedFull", row);
+    cluster.assignOthers(otherCores);
+    int cores = otherCores.or(cluster.nodeCores()).bitCount();
+    for (TurnWorkload workload : TurnWorkload.values()) {
+      int callers =
+          workload.callersPerCore
+              * Math.min(cores, PinnedCluster.COMPILED_NODES)
+              / (options.quick() ? 8 : 1);
+      RoundLoad load =
+          (round, row) -> {
+            double perSecond = round.saturate(callers, workload.ramp, window);
+            meter.awaitViews();
+            row.put("cores", cores).put("perSecond", Math.round(perSecond));
+          };
+      RoundKind kind = new RoundKind(workload, cluster.size(), level);
+      ObjectNode row = measure(kind, load);
+      ProcessorTime cost = costOf(kind);
+      double totalMs = cost.nodesMs() + cost.databaseMs() + cost.callersMs();
+      row.put("nodesLimit", Math.round(kind.nodes() * 1000 / cost.nodesMs()))
+          .put("coresLimit", Math.round(cores * 1000 / totalMs));
+      report.accept("pinnedFull", row);
+    }
   }
 
-  /** Divides all the processor time of a round, from its first request to its last, by its turns. */
-  private ObjectNode measure(RoundKind kind, RoundLoad load) throws IOException, InterruptedException {
+  /**
+   * Divides all the processor time of a round, from its first request to its last, by its turns.
+   */
+  private ObjectNode measure(RoundKind kind, RoundLoad load)
+      throws IOException, InterruptedException {
     TurnRound round = new TurnRound(cluster, kind.workload());
     ObjectNode row = kind.row();
     List<NodeWork> workBefore = cluster.work();
@@ -192,7 +211,8 @@ final class PinnedNodesMeter {
     row.put("nodesUs", micros(nodesMs))
         .put("databaseUs", micros(all.databaseMs()))
         .put("generatorUs", micros(all.callersMs()))
-        .put("compilerUs", micros(work.stream().mapToDouble(NodeWork::compilerMillis).sum() / turns))
+        .put(
+            "compilerUs", micros(work.stream().mapToDouble(NodeWork::compilerMillis).sum() / turns))
         .put("turns", round.turns())
         .put("failed", round.failedRequests());
     if (kind.nodes() > PinnedCluster.COMPILED_NODES) {
@@ -220,7 +240,10 @@ final class PinnedNodesMeter {
     return nodes.getFirst().millis() + second.millis() * otherCalls / second.modelCalls();
   }
 
-  /** Adds what clustering costs under the light load to the cost of one node under full load. */
+  /**
+   * Adds the cost of clustering to that of one node with a core to itself. Both the light and the
+   * full load show that cost, and the higher one counts.
+   */
   private void predict(TurnWorkload workload, OperationCostMeter meter)
       throws IOException, InterruptedException {
     cluster.setPace(WARM_UP_PACE);
@@ -231,15 +254,25 @@ final class PinnedNodesMeter {
           return round.turns();
         };
     ProcessorTime elected = meter.costOf(load).elected();
-    var model =
-        new ClusterCostModel(
-            new Cost(costOf(new RoundKind(workload, 1, true)).since(elected, 1), elected),
-            new Cost(costOf(new RoundKind(workload, maxNodes, false)), NONE),
-            new Cost(costOf(new RoundKind(workload, 1, false)), NONE),
-            maxNodes);
+    RoundKind alone = new RoundKind(workload, 1, LoadLevel.FULL_APART);
+    Cost local = new Cost(costOf(alone).since(elected, 1), elected);
+    var light = modelOf(local, new RoundKind(workload, maxNodes, LoadLevel.LIGHT));
+    var full =
+        modelOf(
+            local, new RoundKind(workload, PinnedCluster.COMPILED_NODES, LoadLevel.FULL_SHARED));
+    var model = light.nodesLimit(maxNodes) < full.nodesLimit(maxNodes) ? light : full;
     for (int nodes : PREDICTED_NODES) {
-      report.accept("pinnedPrediction", model.addTo(new RoundKind(workload, nodes, true).row(), nodes));
+      report.accept("pinnedPrediction", model.addTo(alone.row().put("nodes", nodes), nodes));
     }
+  }
+
+  private ClusterCostModel modelOf(Cost local, RoundKind clustered) {
+    RoundKind single = new RoundKind(clustered.workload(), 1, clustered.level());
+    return new ClusterCostModel(
+        local,
+        new Cost(costOf(clustered), NONE),
+        new Cost(costOf(single), NONE),
+        clustered.nodes());
   }
 
   private ProcessorTime costOf(RoundKind kind) {

@@ -61,7 +61,7 @@ public final class ScaleBench implements Benchmark {
 
   @Override
   public int run(BenchmarkOptions options) throws IOException, InterruptedException {
-    List<String> parts = 
+    List<String> parts =
         options.text("parts").isEmpty()
             ? PARTS
             : options.someOf("parts", Stream.concat(PARTS.stream(), Stream.of(PINNED)).toList());
@@ -91,9 +91,12 @@ public final class ScaleBench implements Benchmark {
       }
       measureOperations(options, parts, scratch, postgres);
       if (parts.contains(PINNED)) {
-        int maxNodes = Arrays.stream(numbers(options.text("nodes").orElse("4"))).max().orElseThrow();
+        int maxNodes =
+            Arrays.stream(numbers(options.text("nodes").orElse("4"))).max().orElseThrow();
         try (PinnedCluster cluster = new PinnedCluster(postgres, scratch, options)) {
-          new PinnedNodesMeter(cluster, maxNodes, options, (table, row) -> report(options, table, row)).run();
+          new PinnedNodesMeter(
+                  cluster, maxNodes, options, (table, row) -> report(options, table, row))
+              .run();
         }
       }
     }
@@ -144,7 +147,10 @@ public final class ScaleBench implements Benchmark {
     for (ScaleOperation operation : ScaleOperation.values()) {
       gateways.warmUp(operation, window(options));
     }
-    return new OperationCostMeter(gateways.databases(), gateways::processorTime, Duration.ofSeconds(options.quick() ? 20 : 60));
+    return new OperationCostMeter(
+        gateways.databases(),
+        gateways::processorTime,
+        Duration.ofSeconds(options.quick() ? 20 : 60));
   }
 
   private void measureCluster(
@@ -163,7 +169,9 @@ public final class ScaleBench implements Benchmark {
     if (parts.contains("statements")) {
       for (ScaleOperation operation : ScaleOperation.values()) {
         reportStatements(
-            options, new Subject(operation, size), meter.statementsOf(cluster, operation, window(options)));
+            options,
+            new Subject(operation, size),
+            meter.statementsOf(cluster, operation, window(options)));
       }
     }
     if (parts.contains("cpu")) {
@@ -190,12 +198,17 @@ public final class ScaleBench implements Benchmark {
   }
 
   private Map<Subject, OperationCostMeter.Cost> measureCosts(
-      BenchmarkOptions options, String table, GatewayGroup gateways, OperationCostMeter meter, int size)
+      BenchmarkOptions options,
+      String table,
+      GatewayGroup gateways,
+      OperationCostMeter meter,
+      int size)
       throws IOException, InterruptedException {
     Map<Subject, OperationCostMeter.Cost> found = new HashMap<>();
     for (ScaleOperation operation : ScaleOperation.values()) {
       Subject subject = new Subject(operation, size);
-      OperationCostMeter.CountedLoad load = () -> gateways.load(operation, window(options)).operations();
+      OperationCostMeter.CountedLoad load =
+          () -> gateways.load(operation, window(options)).operations();
       if (!options.quick()) {
         var _ = meter.costOf(load); // This pass warms up the full batches.
       }

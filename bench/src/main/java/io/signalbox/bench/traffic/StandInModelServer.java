@@ -288,7 +288,8 @@ public final class StandInModelServer implements AutoCloseable {
    * virtual thread for each. A whole stream fits into a socket's buffer, so a slow reader does not
    * block it.
    */
-  private void sendLaterTokens(OutputStream out, long first, TokenPace pace, IntFunction<byte[]> tokens)
+  private void sendLaterTokens(
+      OutputStream out, long first, TokenPace pace, IntFunction<byte[]> tokens)
       throws InterruptedException {
     CountDownLatch remaining = new CountDownLatch(pace.tokens() - 1);
     Runnable send =
