@@ -17,7 +17,7 @@ import java.util.Locale;
 /** The turns of support agents that pinned nodes serve. A turn has two model calls on average. */
 enum TurnWorkload {
   /** A customer's message, which the model answers as a slow stream. */
-  CHAT(1, 200, Duration.ofSeconds(5)),
+  CHAT(1, 300, Duration.ofSeconds(5)),
   /** A run of the {@link CrewScript}, whose model answers at once. */
   CREW(CrewScript.MEMBERS.size(), 32, Duration.ofSeconds(2));
 
