@@ -5,12 +5,12 @@ import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.RawJson;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -45,20 +45,31 @@ final class RequestSizeEstimator {
                   "input_audio"),
               HINTS.stream())
           .toList();
-  private static final String HINT_INITIALS =
-      MEDIA_HINTS.stream().map(it -> it.substring(0, 1)).distinct().collect(Collectors.joining());
+
+  /** The media hints by their first letter. */
+  private static final byte[][][] HINTS_BY_INITIAL = new byte[256][][];
+
+  static {
+    Arrays.setAll(
+        HINTS_BY_INITIAL,
+        initial ->
+            MEDIA_HINTS.stream()
+                .filter(it -> it.charAt(0) == initial)
+                .map(it -> it.getBytes(StandardCharsets.US_ASCII))
+                .toArray(byte[][]::new));
+  }
+
   private static final Set<String> IMAGE_TYPES =
       Set.of("image", "image_url", "input_image", "computer_screenshot");
   private static final Set<String> DATA_FIELDS = Set.of("data", "file_data", "url");
-  private static final String ASCII_ESCAPE = "\\u00";
+  private static final byte[] ASCII_ESCAPE = "\\u00".getBytes(StandardCharsets.US_ASCII);
   private static final Pattern BASE64_START = Pattern.compile("[\\w+/-]{200}");
   private static final Pattern PDF_PAGE = Pattern.compile("/Type\\s{0,9}/Page\\b");
 
   static PromptProfile profile(RawJson request) {
     boolean tools = !request.elements(ModelApi.TOOLS_FIELD).isEmpty();
-    String text = new String(request.bytes(), StandardCharsets.ISO_8859_1);
-    if (!containsHint(text) && !escapesLetters(text)) {
-      return new PromptProfile(text.length(), tools, false, false);
+    if (!mayHaveMedia(request.bytes())) {
+      return new PromptProfile(request.bytes().length, tools, false, false);
     }
     Size size = size("", request.tree());
     return new PromptProfile(size.bytes(), tools, size.images(), size.references());
@@ -71,30 +82,37 @@ final class RequestSizeEstimator {
         : fileSize(data).orElse((long) data.length());
   }
 
-  /** Looks in one pass for a JSON string that starts with a hint. */
-  private static boolean containsHint(String text) {
-    // Braces enclose every quote. An escaped one starts no string.
-    for (int at = text.indexOf('"'); at >= 0; at = text.indexOf('"', at + 1)) {
-      if (text.charAt(at - 1) != '\\' && HINT_INITIALS.indexOf(text.charAt(at + 1)) >= 0) {
-        for (String hint : MEDIA_HINTS) {
-          if (text.startsWith(hint, at + 1)) {
+  /**
+   * Looks in one pass for a JSON string that starts with a hint, and for an ASCII letter that is
+   * written as an escape, which would hide one.
+   */
+  private static boolean mayHaveMedia(byte[] json) {
+    // Braces enclose every quote and every escape.
+    for (int at = 1; at < json.length - 1; at++) {
+      if (json[at] == '"' && json[at - 1] != '\\') {
+        for (byte[] hint : HINTS_BY_INITIAL[json[at + 1] & 0xFF]) {
+          if (startsWith(json, at + 1, hint)) {
             return true;
           }
+        }
+      } else if (json[at] == '\\' && startsWith(json, at, ASCII_ESCAPE)) {
+        byte digit = json[at + ASCII_ESCAPE.length];
+        if (digit >= '4' && digit <= '7') {
+          return true;
         }
       }
     }
     return false;
   }
 
-  /** Returns whether an ASCII letter may be written as an escape, which would hide a hint. */
-  private static boolean escapesLetters(String text) {
-    for (int at = text.indexOf(ASCII_ESCAPE); at >= 0; at = text.indexOf(ASCII_ESCAPE, at + 1)) {
-      char digit = text.charAt(at + ASCII_ESCAPE.length());
-      if (digit >= '4' && digit <= '7') {
-        return true;
-      }
+  private static boolean startsWith(byte[] json, int at, byte[] prefix) {
+    int matched = 0;
+    while (matched < prefix.length
+        && at + matched < json.length
+        && json[at + matched] == prefix[matched]) {
+      matched++;
     }
-    return false;
+    return matched == prefix.length;
   }
 
   private record Size(long bytes, boolean images, boolean references) {

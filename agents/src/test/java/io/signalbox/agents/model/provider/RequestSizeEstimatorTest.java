@@ -91,6 +91,13 @@ class RequestSizeEstimatorTest {
     assertThat(profile(part).references()).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"'\\'image\\''", "'imag'", "'\\u00e9 \u00e9'", "'\\\\'", "''"})
+  void aRequestWithoutAHintCountsByItsBytes(String part) {
+    String request = "{'messages':[{'content':[" + part + "]}]}";
+    assertThat(profile(part).bytes()).isEqualTo(request.getBytes(StandardCharsets.UTF_8).length);
+  }
+
   @Test
   void aPdfCountsByItsPages() {
     String pdf = base64("%PDF-1.4 /Type/Pages /Type/Page /Type /Page", 1_000_000);
