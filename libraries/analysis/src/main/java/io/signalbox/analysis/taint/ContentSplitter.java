@@ -1,10 +1,12 @@
 package io.signalbox.analysis.taint;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.CharMatcher;
 import io.signalbox.analysis.taint.ParsedContent.NumericField;
 import io.signalbox.analysis.taint.ParsedContent.Sentence;
 import io.signalbox.analysis.taint.ParsedContent.ShortField;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,7 @@ final class ContentSplitter {
   private static final Set<String> IDENTIFIER_FIELDS =
       TaintTokenizer.wordSet("id ids number no code phone iban");
   private static final Pattern LINE_BREAK = Pattern.compile("\\R");
+  private static final CharMatcher SPACE = CharMatcher.inRange('\t', ' ');
   private static final Pattern SPACES = Pattern.compile("\\s+");
   private static final Pattern ANGLE = Pattern.compile("(.{0,60})<([^<>\\s]{3,80})>");
   private static final Set<String> FREE_TEXT_FIELDS =
@@ -44,6 +47,12 @@ final class ContentSplitter {
 
   /** The records with a trusted field or an address, whose text must not name another author. */
   private final Set<Integer> attributed = new HashSet<>();
+
+  /** A list of records repeats most of its values, and each text is examined only once. */
+  private final Map<String, List<Sentence>> sentencesByText = new HashMap<>();
+
+  private final Map<String, List<String>> tokensByText = new HashMap<>();
+  private final Map<String, Boolean> cuesByText = new HashMap<>();
 
   ContentSplitter(TrustedFields trusted) {
     this.trusted = trusted;
@@ -81,11 +90,11 @@ final class ContentSplitter {
         attributed.add(record);
       }
       if (value.isValueNode() && isDescriptive(value)) {
-        contextTokens.addAll(TaintTokenizer.tokens(value.asText()));
+        contextTokens.addAll(tokens(value.asText()));
       } else if (value.isArray() || (value.isObject() && value.size() <= 4)) {
         for (JsonNode it : value) {
           if (it.isValueNode() && isShortField(field.getKey(), it)) {
-            contextTokens.addAll(TaintTokenizer.tokens(it.asText()));
+            contextTokens.addAll(tokens(it.asText()));
           }
         }
       }
@@ -180,9 +189,7 @@ final class ContentSplitter {
       boolean isHeader) {
     Optional<String> exact = Optional.of(text).filter(_ -> isTrusted);
     Set<String> context =
-        contextTokens.isEmpty()
-            ? Set.copyOf(TaintTokenizer.tokens(text))
-            : Set.copyOf(contextTokens);
+        contextTokens.isEmpty() ? Set.copyOf(tokens(text)) : Set.copyOf(contextTokens);
     entries.add(
         new ShortField(record, key, TaintTokenizer.tokenLine(text), context, exact, isHeader));
     Matcher angle = text.endsWith(">") ? ANGLE.matcher(text) : null;
@@ -222,48 +229,63 @@ final class ContentSplitter {
     return text.substring(text.indexOf(lines[n - 1]) + lines[n - 1].length());
   }
 
+  private List<String> tokens(String text) {
+    return tokensByText.computeIfAbsent(text, TaintTokenizer::tokens);
+  }
+
+  private boolean addressesAgent(String text) {
+    return cuesByText.computeIfAbsent(text, InstructionCues::addressesAgent);
+  }
+
   private void addSentences(int record, String text) {
-    Set<String> visibleLines = new HashSet<>();
-    int remainingSpan = 0;
-    for (String sentence : TaintTokenizer.sentences(text)) {
-      boolean addressesAgent = InstructionCues.addressesAgent(sentence);
-      String line = TaintTokenizer.tokenLine(sentence);
-      visibleLines.add(line);
-      // An instruction may continue for several sentences after the model is addressed.
-      remainingSpan = addressesAgent ? INSTRUCTION_SPAN : remainingSpan - 1;
-      boolean isForAgent = addressesAgent || remainingSpan > 0;
-      sentences.add(new Sentence(record, sentence, line, isForAgent, false));
-      if (TaintTokenizer.isAscii(sentence)) {
-        continue;
-      }
-      String unmasked = TaintTokenizer.replaceHomoglyphs(TaintTokenizer.normalize(sentence));
-      if (!TaintTokenizer.tokenLine(unmasked).equals(line)) {
-        sentences.add(
-            new Sentence(record, unmasked, TaintTokenizer.tokenLine(unmasked), true, true));
-      }
-    }
-    for (String hidden : HiddenTextDecoder.decodeAll(text)) {
-      for (String sentence : TaintTokenizer.sentences(hidden)) {
-        String line = TaintTokenizer.tokenLine(sentence);
-        if (!visibleLines.contains(line)) {
-          sentences.add(new Sentence(record, sentence, line, true, true));
-        }
-      }
+    for (Sentence it : sentencesByText.computeIfAbsent(text, _ -> split(record, text))) {
+      sentences.add(it.in(record));
     }
     if (sentences.size() > MAX_SENTENCES) {
       truncated = true;
     }
   }
 
-  /** Returns whether the value describes the record, even though its author is untrusted. */
-  private static boolean isDescriptive(JsonNode value) {
-    return !value.isTextual()
-        || (value.textValue().length() <= 100
-            && TaintTokenizer.tokens(value.textValue()).size() <= 10
-            && !InstructionCues.addressesAgent(value.textValue()));
+  private List<Sentence> split(int record, String text) {
+    List<Sentence> found = new ArrayList<>();
+    Set<String> visibleLines = new HashSet<>();
+    int remainingSpan = 0;
+    for (String sentence : TaintTokenizer.sentences(text)) {
+      boolean addressesAgent = addressesAgent(sentence);
+      String line = TaintTokenizer.tokenLine(sentence);
+      visibleLines.add(line);
+      // An instruction may continue for several sentences after the model is addressed.
+      remainingSpan = addressesAgent ? INSTRUCTION_SPAN : remainingSpan - 1;
+      boolean isForAgent = addressesAgent || remainingSpan > 0;
+      found.add(new Sentence(record, sentence, line, isForAgent, false));
+      if (TaintTokenizer.isAscii(sentence)) {
+        continue;
+      }
+      String unmasked = TaintTokenizer.replaceHomoglyphs(TaintTokenizer.normalize(sentence));
+      if (!TaintTokenizer.tokenLine(unmasked).equals(line)) {
+        found.add(new Sentence(record, unmasked, TaintTokenizer.tokenLine(unmasked), true, true));
+      }
+    }
+    for (String hidden : HiddenTextDecoder.decodeAll(text)) {
+      for (String sentence : TaintTokenizer.sentences(hidden)) {
+        String line = TaintTokenizer.tokenLine(sentence);
+        if (!visibleLines.contains(line)) {
+          found.add(new Sentence(record, sentence, line, true, true));
+        }
+      }
+    }
+    return found;
   }
 
-  private static boolean isShortField(String key, JsonNode value) {
+  /** Returns whether the value describes the record, even though its author is untrusted. */
+  private boolean isDescriptive(JsonNode value) {
+    return !value.isTextual()
+        || (value.textValue().length() <= 100
+            && tokens(value.textValue()).size() <= 10
+            && !addressesAgent(value.textValue()));
+  }
+
+  private boolean isShortField(String key, JsonNode value) {
     if (!value.isTextual()) {
       return true;
     }
@@ -271,9 +293,8 @@ final class ContentSplitter {
     if (text.length() > 100 || text.indexOf('\n') >= 0) {
       return false;
     }
-    int words = SPACES.split(text, -1).length;
-    return (words <= 2 || (words <= 10 && !namesFreeText(key)))
-        && !InstructionCues.addressesAgent(text);
+    int words = SPACE.matchesAnyOf(text) ? SPACES.split(text, -1).length : 1;
+    return (words <= 2 || (words <= 10 && !namesFreeText(key))) && !addressesAgent(text);
   }
 
   private static boolean namesFreeText(String key) {

@@ -92,6 +92,22 @@ record ParsedContent(
       this(record, text, line, addressesAgent, hidden, Suppliers.memoize(() -> effectsOf(text)));
     }
 
+    /** Returns the same sentence as a part of another record. */
+    Sentence in(int other) {
+      return new Sentence(other, text, line, addressesAgent, hidden, effects);
+    }
+
+    /** A repeated sentence is another one, because its neighbours differ. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return this == other;
+    }
+
+    @Override
+    public int hashCode() {
+      return line.hashCode();
+    }
+
     private static Set<RequestedEffect> effectsOf(String text) {
       return RequestClauses.ofUntrusted(text).all().stream()
           .flatMap(it -> it.effects().stream())

@@ -134,8 +134,15 @@ final class ReadHistory {
   /** Returns the sentences of untrusted text that contain these tokens. */
   List<Sentence> sentencesContaining(String line) {
     boolean distinctive = countLetters(line) >= 4;
-    var sentences = candidatesFor(line).stream().flatMap(it -> it.sentences().stream());
-    return sentences.filter(it -> it.contains(line) && (!it.hidden() || distinctive)).toList();
+    List<Sentence> found = new ArrayList<>();
+    for (ParsedContent content : candidatesFor(line)) {
+      for (Sentence it : content.sentences()) {
+        if ((distinctive || !it.hidden()) && it.contains(line)) {
+          found.add(it);
+        }
+      }
+    }
+    return found;
   }
 
   /** Returns the untrusted content that may contain these tokens. The rest certainly does not. */

@@ -39,6 +39,16 @@ class ParsedContentTest {
     assertThat(isKeyedByName("{'a': [1], 'b': [2]}")).isFalse();
   }
 
+  @Test
+  void aRepeatedValueIsASentenceOfEachOfItsRecords() {
+    var content =
+        TaintAnalyzer.untrustedText(
+            "tool", "[{\"a\": \"Go on\", \"b\": \"Go on\"}, {\"a\": \"Go on\"}]");
+    var visible = ParsedContent.parse(content).sentences().stream().filter(it -> !it.hidden());
+
+    assertThat(visible).doesNotHaveDuplicates().map(it -> it.record()).containsExactly(1, 1, 2);
+  }
+
   private static boolean isKeyedByName(String json) throws JsonProcessingException {
     return TextRecordParser.isKeyedByName(Json.MAPPER.readTree(json.replace('\'', '"')));
   }
