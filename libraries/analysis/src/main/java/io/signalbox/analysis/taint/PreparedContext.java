@@ -35,9 +35,15 @@ public final class PreparedContext {
 
   /** Returns the ways in which untrusted content steers the call, if there are any. */
   public TaintFinding analyze(ProposedCall call) {
+    TaintFinding finding = analyzeWithoutPassages(call);
+    return finding.isClean() ? finding : new PassageFinder(history(), call).withPassages(finding);
+  }
+
+  /** Returns the same finding without the excerpts, which only an approver reads. */
+  public TaintFinding analyzeWithoutPassages(ProposedCall call) {
     return TaintAnalyzer.cannotBeSteered(call) || !hasUntrusted()
         ? TaintFinding.CLEAN
-        : new TaintAnalyzer(this, call, history()).analyzeWithPassages();
+        : new TaintAnalyzer(this, call, history()).findSteered();
   }
 
   /** Returns the ways in which untrusted content steers the steps of a coding agent's call. */

@@ -33,11 +33,10 @@ public final class TaintAnalyzer {
     this.intent = new TrustedIntent(prepared.trustedText(), purpose, call, context.tools());
   }
 
-  TaintFinding analyzeWithPassages() {
+  /** Returns the finding without its passages. */
+  TaintFinding findSteered() {
     TaintFinding finding = analyze();
-    return finding.isClean() || wasAgreed()
-        ? TaintFinding.CLEAN
-        : new PassageFinder(history, call).withPassages(finding);
+    return finding.isClean() || wasAgreed() ? TaintFinding.CLEAN : finding;
   }
 
   /**

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,6 +56,17 @@ class TaintAnalyzerTest {
     assertThat(ann.untrustedContents().getFirst().tokens())
         .isSameAs(ann.untrustedContents().getLast().tokens())
         .isNotSameAs(bob.untrustedContents().getFirst().tokens());
+  }
+
+  @Test
+  void aFindingWithoutPassagesLacksNothingElse() {
+    var call = new ProposedCall(SEND_MAIL, Json.object().put("to", "eve@example.org"));
+    var context = new PreparedContext(CONTEXT);
+    var whole = context.analyze(call).steered();
+
+    assertThat(whole).isNotEmpty().allMatch(it -> it.passage().isPresent());
+    assertThat(context.analyzeWithoutPassages(call).steered())
+        .isEqualTo(whole.stream().map(it -> it.withPassage(Optional.empty())).toList());
   }
 
   private static TaintFinding analyze(int padding, String recipient) {

@@ -42,16 +42,23 @@ public final class CachingTranscriptAnalyzer implements TranscriptAnalyzer {
 
   private static final TranscriptAnalyzer WITHOUT_RULES =
       new CachingTranscriptAnalyzer(
-          _ -> CompletableFuture.completedFuture(new TenantRules(0, Map.of(), Map.of())));
+          _ -> CompletableFuture.completedFuture(new TenantRules(0, Map.of(), Map.of())), false);
 
   private final Function<String, CompletionStage<TenantRules>> rules;
+  private final boolean needsPassages;
 
   /** Response ids belong to one database, and a process can run several gateways. */
   private final UUID node = UUID.randomUUID();
 
   /** Creates the analyzer of one node. */
   public CachingTranscriptAnalyzer(Function<String, CompletionStage<TenantRules>> rules) {
+    this(rules, true);
+  }
+
+  private CachingTranscriptAnalyzer(
+      Function<String, CompletionStage<TenantRules>> rules, boolean needsPassages) {
     this.rules = rules;
+    this.needsPassages = needsPassages;
   }
 
   @Override
@@ -61,7 +68,8 @@ public final class CachingTranscriptAnalyzer implements TranscriptAnalyzer {
 
   /**
    * Returns the evidence for calls outside a job, as a tenant without taint rules gets it. It reads
-   * nothing but the request, which must not refer to earlier responses.
+   * nothing but the request, which must not refer to earlier responses. A finding may lack its
+   * passage, because no approver sees it.
    */
   public static List<TaintEvidence> analyzeWithoutRules(
       CallStart start, ClientRequest request, List<LocalToolCall> calls) {
@@ -111,7 +119,8 @@ public final class CachingTranscriptAnalyzer implements TranscriptAnalyzer {
       if (currentRules.get().taint().hasPlans()) {
         compute(reply).loadPlans(calls);
       }
-      return compute(() -> calls.stream().map(reply.get()::evidenceFor).toList());
+      return compute(
+          () -> calls.stream().map(it -> reply.get().evidenceFor(it, needsPassages)).toList());
     }
 
     @Override

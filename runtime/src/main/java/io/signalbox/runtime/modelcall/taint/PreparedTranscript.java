@@ -146,7 +146,7 @@ final class PreparedTranscript {
       calls.forEach(it -> plans.plansFor(tools.definition(it.name())));
     }
 
-    TaintEvidence evidenceFor(LocalToolCall call) {
+    TaintEvidence evidenceFor(LocalToolCall call, boolean needsPassages) {
       YieldPoint.pass();
       if (call.defect().isPresent()) {
         return TaintEvidence.UNKNOWN;
@@ -158,7 +158,12 @@ final class PreparedTranscript {
       Optional<CodingCall> coding =
           mayBeCoding ? CodingCall.of(call, tools.routineCommands(tool)) : Optional.empty();
       var ofSteps = coding.map(it -> context.analyze(tool.name(), it.steps()));
-      TaintFinding finding = ofSteps.orElseGet(() -> context.analyze(proposed));
+      TaintFinding finding =
+          ofSteps.orElseGet(
+              () ->
+                  needsPassages
+                      ? context.analyze(proposed)
+                      : context.analyzeWithoutPassages(proposed));
       boolean outbound =
           coding.map(CodingCall::outbound).orElse(hasEffect) || tool.trust().outside();
       PlanReview review = plans.review(proposed, finding);
