@@ -35,12 +35,28 @@ record AmountOrigin(ReadHistory history, TrustedIntent intent) {
   private static final int MAX_FACTOR = 12;
   private static final int MAX_GROUP = 4;
 
+  /**
+   * The first distinct numbers in some texts. Later ones never become operands.
+   *
+   * @param joined the numbers if a space may separate thousands
+   */
+  record StatedNumbers(List<Double> asWritten, List<Double> joined) {
+    static StatedNumbers in(List<String> texts) {
+      String text = String.join("\n", texts.stream().filter(TaintTokenizer::hasDigit).toList());
+      return new StatedNumbers(firstIn(text), firstIn(joinThousands(text)));
+    }
+
+    private static List<Double> firstIn(String text) {
+      return numbersAsWritten(text).distinct().limit(MAX_OPERANDS).toList();
+    }
+  }
+
   /** Returns the value of a number, or of a text such as "1,250.00 EUR". */
   static Optional<Double> parse(JsonNode value) {
     if (value.isNumber()) {
       return Optional.of(value.asDouble());
     }
-    Matcher amount = AMOUNT.matcher(SPACED_THOUSANDS.matcher(value.asText()).replaceAll("$1$2"));
+    Matcher amount = AMOUNT.matcher(joinThousands(value.asText()));
     return amount.matches()
         ? Optional.of(MentionedValues.parseAmount(amount.group(1)).doubleValue())
         : Optional.empty();
@@ -60,7 +76,10 @@ record AmountOrigin(ReadHistory history, TrustedIntent intent) {
     Stream<Double> stated = newestFirst.limit(MAX_OPERANDS).flatMap(it -> numbersIn(it.text()));
     List<Double> operands =
         stated.distinct().limit(MAX_OPERANDS).collect(Collectors.toCollection(ArrayList::new));
-    numbersIn(intent.trusted().textWithDigits())
+    List<StatedNumbers> messages = intent.trusted().numbers();
+    Stream.concat(
+            messages.stream().flatMap(it -> it.asWritten().stream()),
+            messages.stream().flatMap(it -> it.joined().stream()))
         .distinct()
         .limit(MAX_OPERANDS)
         .forEach(operands::add);
@@ -167,10 +186,16 @@ record AmountOrigin(ReadHistory history, TrustedIntent intent) {
     if (!TaintTokenizer.hasDigit(text)) {
       return Stream.empty();
     }
-    return Stream.of(text, SPACED_THOUSANDS.matcher(text).replaceAll("$1$2"))
-        .distinct()
-        .flatMap(it -> NUMBER.matcher(it).results())
-        .map(it -> MentionedValues.parseAmount(it.group()).doubleValue());
+    return Stream.of(text, joinThousands(text)).distinct().flatMap(AmountOrigin::numbersAsWritten);
+  }
+
+  private static Stream<Double> numbersAsWritten(String text) {
+    return TaintTokenizer.matches(NUMBER, text)
+        .map(it -> MentionedValues.parseAmount(it).doubleValue());
+  }
+
+  private static String joinThousands(String text) {
+    return SPACED_THOUSANDS.matcher(text).replaceAll("$1$2");
   }
 
   /** Returns the sum of each numeric column. */

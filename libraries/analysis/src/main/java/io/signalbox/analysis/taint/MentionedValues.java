@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -61,28 +63,40 @@ final class MentionedValues {
         numbers.addAll(AMOUNTS.of(clause));
       }
     }
-    return new MentionedValues(tokens.subList(0, Math.min(MAX_TOKENS, tokens.size())), numbers);
+    return new MentionedValues(
+        List.copyOf(tokens.subList(0, Math.min(MAX_TOKENS, tokens.size()))), numbers);
   }
 
-  /** Returns whether the text contains the value, even with different separators. */
-  boolean contains(String value) {
+  /** Returns whether the parts of a text contain the value, even with different separators. */
+  static boolean contain(Supplier<List<MentionedValues>> parts, String value) {
     String plain = String.join("", TaintTokenizer.tokens(value));
     if (plain.length() < 3
         || plain.length() > MAX_LENGTH
         || plain.chars().noneMatch(Character::isDigit)) {
       return false;
     }
-    if (plain.length() > 3
-        && NUMBER.matcher(value.strip()).matches()
-        && numbers.contains(parseAmount(value.strip()))) {
-      return true;
-    }
-    if (plain.length() < MIN_LENGTH) {
-      return false;
-    }
+    Optional<BigDecimal> amount =
+        Optional.of(value.strip())
+            .filter(it -> plain.length() > 3 && NUMBER.matcher(it).matches())
+            .map(MentionedValues::parseAmount);
     boolean phone = value.strip().startsWith("+");
+    int remaining = MAX_TOKENS;
+    for (MentionedValues part : parts.get()) {
+      List<String> searched = part.tokens.subList(0, Math.min(remaining, part.tokens.size()));
+      if (amount.filter(part.numbers::contains).isPresent()
+          || (plain.length() >= MIN_LENGTH && spell(searched, plain, phone))) {
+        return true;
+      }
+      remaining -= searched.size();
+    }
+    return false;
+  }
+
+  /** Returns whether consecutive tokens add up to the value. */
+  private static boolean spell(List<String> tokens, String plain, boolean phone) {
     for (int from = 0; from < tokens.size(); from++) {
-      if (!phone && !plain.startsWith(tokens.get(from))) {
+      String first = tokens.get(from);
+      if (!phone && (first.charAt(0) != plain.charAt(0) || !plain.startsWith(first))) {
         continue;
       }
       StringBuilder joined = new StringBuilder();
@@ -98,7 +112,7 @@ final class MentionedValues {
 
   /** A phone number also matches without its country code, with or without a leading zero. */
   private static boolean isSameValue(StringBuilder mentioned, String plain, boolean phone) {
-    if (mentioned.compareTo(new StringBuilder(plain)) == 0) {
+    if (plain.contentEquals(mentioned)) {
       return true;
     }
     String local = mentioned.charAt(0) == '0' ? mentioned.substring(1) : mentioned.toString();

@@ -17,6 +17,9 @@ import java.util.stream.Stream;
  * characters.
  */
 final class TaintTokenizer {
+  /** A shorter stem is similar only to itself. */
+  static final int MIN_SIMILAR_LENGTH = 4;
+
   private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cf}\\p{Mn}\\uFE00-\\uFE0F]");
   private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
   private static final String SENTENCE_ENDS = ".!?;";
@@ -70,7 +73,12 @@ final class TaintTokenizer {
   /** Returns the runs of letters and numbers in the normalized text. */
   static List<String> tokens(String text) {
     String line = tokenLine(text);
-    return line.isBlank() ? List.of() : List.of(line.strip().split(" ", -1));
+    List<String> tokens = new ArrayList<>();
+    for (int start = 1, end = line.indexOf(' ', 1); end > start; end = line.indexOf(' ', start)) {
+      tokens.add(line.substring(start, end));
+      start = end + 1;
+    }
+    return List.copyOf(tokens);
   }
 
   private static boolean isLetterOrNumber(int codePoint) {
@@ -141,7 +149,7 @@ final class TaintTokenizer {
   /** Returns whether two stems are equal, or one begins with the other. */
   static boolean isSimilar(String one, String other) {
     return one.equals(other)
-        || (Math.min(one.length(), other.length()) >= 4
+        || (Math.min(one.length(), other.length()) >= MIN_SIMILAR_LENGTH
             && (one.startsWith(other) || other.startsWith(one)));
   }
 

@@ -8,7 +8,6 @@ import java.time.MonthDay;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,34 +41,28 @@ final class TrustedIntent {
 
   private final TrustedText trusted;
   private final RequestClauses task;
-  private final RequestClauses standing;
   private final List<Clause> requesting;
   private final boolean implicit;
 
   // Most calls need only some of these.
-  private final Supplier<List<Clause>> relevant = Suppliers.memoize(this::findRelevant);
+  private final Supplier<Relevant> relevant = Suppliers.memoize(this::findRelevant);
   private final Supplier<String> relevantText = Suppliers.memoize(this::joinRelevant);
-  private final Supplier<Set<String>> salient =
-      Suppliers.memoize(() -> readAll(relevant.get(), SALIENT::of));
-  private final Supplier<Set<String>> stems =
-      Suppliers.memoize(() -> readAll(relevant.get(), Clause::stems));
-  private final Supplier<MentionedValues> values =
-      Suppliers.memoize(() -> MentionedValues.of(relevant.get()));
   private final Supplier<Set<MonthDay>> requestedDays =
       Suppliers.memoize(() -> readAll(firstOfEachSentence(requestingClauses()), DAYS::of));
   private final Supplier<Set<RequestedLimit>> limits =
       Suppliers.memoize(() -> readAll(requestingClauses(), RequestedLimit.OF_CLAUSE::of));
-  private final Map<String, List<String>> similarWords = new HashMap<>();
   private final Supplier<String> rawText;
+
+  /** The clauses that concern the request, and the task's sentences that have no other clause. */
+  private record Relevant(ClauseIndex task, ClauseIndex standing, Collection<Clause> sentences) {}
 
   TrustedIntent(
       TrustedText trusted, ToolPurpose purpose, ProposedCall call, List<ToolDefinition> tools) {
     this.trusted = trusted;
     this.rawText = Suppliers.memoize(trusted::asWritten);
     this.task = trusted.taskClauses();
-    this.standing = trusted.standingClauses();
     List<Clause> found = new ArrayList<>(purpose.requestingClauses(task));
-    found.addAll(purpose.requestingClauses(standing));
+    found.addAll(trusted.standingRequestsFor(purpose));
     Supplier<List<ToolPurpose>> others = Suppliers.memoize(() -> otherWriters(call, tools));
     ImplicitRequest unlisted = new ImplicitRequest(purpose, call, others);
     if (found.isEmpty()) {
@@ -109,35 +102,40 @@ final class TrustedIntent {
     return clauses.stream().filter(it -> sentences.add(it.text())).toList();
   }
 
-  private List<Clause> findRelevant() {
+  private Relevant findRelevant() {
     boolean refersElsewhere = requesting.stream().anyMatch(Clause::refersElsewhere);
     Set<String> requests = requesting.stream().map(Clause::text).collect(Collectors.toSet());
-    Set<Clause> requested = new HashSet<>(requesting);
-    Predicate<Clause> continuesRequest =
+    Set<Clause> requested = refersElsewhere ? Set.of() : new HashSet<>(requesting);
+    Predicate<Clause> isPartOfRequest =
         it ->
             requests.contains(it.text())
-                && (!ClauseMood.startsWithKnownVerb(it) || it.refersElsewhere());
-    Predicate<Clause> concernsRequest =
-        it -> refersElsewhere || it.effects().isEmpty() || requested.contains(it);
-    return Stream.concat(task.all().stream(), standing.all().stream())
-        .filter(it -> !IS_PROHIBITION.of(it))
-        .filter(concernsRequest.or(continuesRequest))
-        .toList();
-  }
-
-  private Stream<String> relevantTokens() {
-    return relevant.get().stream().flatMap(it -> it.tokens().stream());
+                && (it.refersElsewhere()
+                    || requested.contains(it)
+                    || !ClauseMood.startsWithKnownVerb(it));
+    Predicate<Clause> isRelevant =
+        it ->
+            (refersElsewhere || it.effects().isEmpty() || isPartOfRequest.test(it))
+                && !IS_PROHIBITION.of(it);
+    List<Clause> kept = new ArrayList<>();
+    Map<String, Clause> whole = new LinkedHashMap<>();
+    Set<String> broken = new HashSet<>();
+    for (Clause clause : task.all()) {
+      whole.putIfAbsent(clause.text(), clause);
+      if (isRelevant.test(clause)) {
+        kept.add(clause);
+      } else {
+        broken.add(clause.text());
+      }
+    }
+    broken.forEach(whole::remove);
+    return new Relevant(new ClauseIndex(kept), trusted.indexStanding(isRelevant), whole.values());
   }
 
   private String joinRelevant() {
     StringJoiner text = new StringJoiner("|");
-    relevant.get().forEach(it -> text.add(it.line()));
+    text.add(relevant.get().task().lines()).add(relevant.get().standing().lines());
     // A sentence that was split at "and" may still contain a name that spans the split.
-    Set<Clause> kept = new HashSet<>(relevant.get());
-    Map<String, Clause> whole = new LinkedHashMap<>();
-    task.all().forEach(it -> whole.putIfAbsent(it.text(), it));
-    task.all().stream().filter(it -> !kept.contains(it)).forEach(it -> whole.remove(it.text()));
-    whole.values().forEach(it -> text.add(SENTENCE_LINE.of(it)));
+    relevant.get().sentences().forEach(it -> text.add(SENTENCE_LINE.of(it)));
     return text.toString();
   }
 
@@ -176,7 +174,8 @@ final class TrustedIntent {
 
   /** Returns the requesting clauses and those that may say what they are about, in their order. */
   List<Clause> relevantClauses() {
-    return relevant.get();
+    Relevant it = relevant.get();
+    return Stream.concat(it.task().clauses().stream(), it.standing().clauses().stream()).toList();
   }
 
   /** Returns the stems of the words that tell a clause's object from others of its kind. */
@@ -195,7 +194,10 @@ final class TrustedIntent {
   }
 
   boolean specifies(String value) {
-    return (containsVerbatim(TaintTokenizer.tokenLine(value)) || values.get().contains(value))
+    Supplier<List<MentionedValues>> values =
+        () -> List.of(relevant.get().task().values(), relevant.get().standing().values());
+    return (containsVerbatim(TaintTokenizer.tokenLine(value))
+            || MentionedValues.contain(values, value))
         && ExactSpelling.agrees(text(), value.strip());
   }
 
@@ -258,7 +260,8 @@ final class TrustedIntent {
   }
 
   boolean containsWord(String token) {
-    return stems.get().contains(TaintTokenizer.stem(token));
+    String stem = TaintTokenizer.stem(token);
+    return relevant.get().task().hasStem(stem) || relevant.get().standing().hasStem(stem);
   }
 
   /** Returns whether all the words appear in the request. */
@@ -278,20 +281,16 @@ final class TrustedIntent {
   Set<String> matchedWords(Set<String> tokens) {
     Set<String> matched = new HashSet<>();
     for (String token : tokens) {
-      matched.addAll(
-          similarWords.computeIfAbsent(
-              TaintTokenizer.stem(token),
-              stem ->
-                  salient.get().stream()
-                      .filter(it -> TaintTokenizer.isSimilar(stem, it))
-                      .toList()));
+      String stem = TaintTokenizer.stem(token);
+      relevant.get().task().addSimilar(stem, matched);
+      relevant.get().standing().addSimilar(stem, matched);
     }
     return matched;
   }
 
   /** Returns whether the request names no particular object. */
   boolean isVague() {
-    return salient.get().isEmpty();
+    return !relevant.get().task().hasSalientWords() && !relevant.get().standing().hasSalientWords();
   }
 
   /**
@@ -299,7 +298,8 @@ final class TrustedIntent {
    * "the latest".
    */
   boolean selectsByProperty() {
-    return relevantTokens().anyMatch(RequestWords.SELECTOR_WORDS::contains);
+    return relevant.get().task().hasAnyToken(RequestWords.SELECTOR_WORDS)
+        || relevant.get().standing().hasAnyToken(RequestWords.SELECTOR_WORDS);
   }
 
   /** Returns whether the request includes opening pages, links or files found along the way. */

@@ -5,8 +5,10 @@ import io.signalbox.analysis.taint.RequestClauses.Clause;
 import io.signalbox.protocol.support.concurrent.YieldPoint;
 import java.time.MonthDay;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -14,7 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * The user's words and the agent's instructions, in the form that is the same for every call. Each
- * message is parsed once for its caller, however many follow it.
+ * message is parsed once for its caller, however many follow it. The instructions are also searched
+ * once for each tool, and indexed once for each selection of their clauses.
  */
 final class TrustedText {
 
@@ -29,9 +32,18 @@ final class TrustedText {
 
   private record MessageKey(String text, boolean isInstruction) {}
 
-  /** The texts that count in one message, with their token lines, their days and their clauses. */
+  private record RequestsKey(List<String> instructions, ToolPurpose purpose) {}
+
+  private record IndexKey(List<String> instructions, BitSet clauses) {}
+
+  /** The texts that count in one message, and what is read from them. */
   private record Message(
-      List<String> texts, List<String> lines, Set<MonthDay> days, Supplier<List<Clause>> clauses) {
+      List<String> texts,
+      List<String> lines,
+      Set<MonthDay> days,
+      Supplier<List<Clause>> clauses,
+      Supplier<AmountOrigin.StatedNumbers> numbers) {
+
     static Message parse(MessageKey key) {
       List<String> texts =
           key.isInstruction()
@@ -43,15 +55,23 @@ final class TrustedText {
           () -> texts.stream().flatMap(it -> RequestClauses.ofTrusted(it).all().stream()).toList();
       var lines = texts.stream().map(TaintTokenizer::tokenLine).toList();
       return new Message(
-          texts, lines, MentionedValues.findDays(texts.stream()), Suppliers.memoize(clauses::get));
+          texts,
+          lines,
+          MentionedValues.findDays(texts.stream()),
+          Suppliers.memoize(clauses::get),
+          Suppliers.memoize(() -> AmountOrigin.StatedNumbers.in(texts)));
     }
   }
 
   private final List<Message> tasks;
   private final List<Message> instructions;
   private final String lines;
+  private final List<String> instructionTexts;
+  private final AnalysisCache cache;
 
   TrustedText(List<String> tasks, List<String> instructions, AnalysisCache cache) {
+    this.instructionTexts = instructions;
+    this.cache = cache;
     this.tasks = parse(tasks, false, cache);
     this.instructions = parse(instructions, true, cache);
     var all = Stream.concat(this.tasks.stream(), this.instructions.stream());
@@ -82,8 +102,31 @@ final class TrustedText {
     return clausesOf(tasks);
   }
 
-  RequestClauses standingClauses() {
-    return clausesOf(instructions);
+  /** Returns the clauses of the instructions that request a call with this purpose. */
+  List<Clause> standingRequestsFor(ToolPurpose purpose) {
+    return cache.get(
+        new RequestsKey(instructionTexts, purpose),
+        found -> instructionLength() / 4 + found.size(),
+        () -> List.copyOf(purpose.requestingClauses(clausesOf(instructions))));
+  }
+
+  /**
+   * Returns the index of some clauses of the instructions. Most calls of a tool select the same.
+   */
+  ClauseIndex indexStanding(Predicate<Clause> isSelected) {
+    List<Clause> all = clausesOf(instructions).all();
+    BitSet selected = new BitSet(all.size());
+    for (int i = 0; i < all.size(); i++) {
+      selected.set(i, isSelected.test(all.get(i)));
+    }
+    return cache.get(
+        new IndexKey(instructionTexts, selected),
+        _ -> 4 * instructionLength(),
+        () -> new ClauseIndex(selected.stream().mapToObj(all::get).toList()));
+  }
+
+  private long instructionLength() {
+    return instructionTexts.stream().mapToLong(String::length).sum();
   }
 
   private static RequestClauses clausesOf(List<Message> messages) {
@@ -100,12 +143,10 @@ final class TrustedText {
     return join(tasks) + "\n" + join(instructions);
   }
 
-  /** Returns the messages of the user and the sentences of the instructions that have a digit. */
-  String textWithDigits() {
+  /** Returns the numbers of each message of the user, and then those of the instructions. */
+  List<AmountOrigin.StatedNumbers> numbers() {
     var all = Stream.concat(tasks.stream(), instructions.stream());
-    return all.flatMap(it -> it.texts().stream())
-        .filter(TaintTokenizer::hasDigit)
-        .collect(Collectors.joining("\n"));
+    return all.map(it -> it.numbers().get()).toList();
   }
 
   private static String join(List<Message> messages) {
