@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
@@ -57,7 +58,10 @@ record CallChainRow(String previous, byte[] calls) {
 
   static CallChainRow of(String previous, List<byte[]> lines) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (OutputStream out = new BufferedOutputStream(new DeflaterOutputStream(bytes))) {
+    // A longer search for repetitions finds none in the encrypted content.
+    try (Deflater deflater = new Deflater(Deflater.BEST_SPEED);
+        OutputStream out =
+            new BufferedOutputStream(new DeflaterOutputStream(bytes, deflater, 8192))) {
       for (byte[] line : lines) {
         out.write(line);
         out.write('\n');
