@@ -26,15 +26,21 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CallJournalTest extends CallJournalHarness {
   CallJournalTest() throws IOException {}
@@ -103,6 +109,54 @@ class CallJournalTest extends CallJournalHarness {
                         threads.tenant, ThreadFixture.OWNER, call.open().request()))
                 .map(ThreadFixture::text)
                 .contains(ThreadFixture.text(ThreadFixture.chat(messages))));
+  }
+
+  /** A small first request is stored in one row, so the second has to bring its blocks again. */
+  @ParameterizedTest
+  @ValueSource(ints = {100, 20_000})
+  void quickCallsOfAThreadStageTheirContentOnceAndAnotherNodeStoresItAll(int firstBytes) {
+    node.mayApply = false;
+    List<String> messages = new ArrayList<>(List.of(incompressible(firstBytes)));
+    Map<Call, String> calls = new HashMap<>();
+    // There are more calls than the applier has rounds.
+    for (int i = 0; i < 20; i++) {
+      var sent = ThreadFixture.chat(messages);
+      calls.put(node.open(false, sent).end(), ThreadFixture.text(sent));
+      messages.addAll(List.of("answer", i == 0 ? incompressible(20_000) : "question " + i));
+    }
+    assertThat(threads.number("select sum(length(entries)) from call_stage")).isLessThan(200_000);
+
+    node.close();
+    sql("update call_writer set seen_at = '2000-01-01'");
+    startNode(0, LONG, LONG);
+
+    assertCounted(20, 20 * COST);
+    calls.forEach((call, text) -> assertThat(threads.load(call.stored())).contains(text));
+  }
+
+  @Test
+  void aNodeThatKnowsOnlyTheBeginningOfAThreadStoresALostWritersRequest() {
+    String first = "first ".repeat(1_000);
+    CallJournalFixture other = startNode(0, LONG, LONG);
+    other.open(false, first).end();
+    other.journal.awaitApplied();
+    node.open(false, first, "a", "b").end();
+    node.journal.awaitApplied();
+    node.mayApply = false;
+    Call last = node.open(false, first, "a", "b", "c", "d").end();
+
+    node.close();
+    sql("update call_writer set seen_at = '2000-01-01' where id = " + node.id);
+
+    assertCounted(3, 3 * COST);
+    assertThat(threads.load(last.stored()))
+        .contains(ThreadFixture.text(ThreadFixture.chat(first, "a", "b", "c", "d")));
+  }
+
+  private static String incompressible(int length) {
+    byte[] bytes = new byte[length * 3 / 4];
+    new Random(length).nextBytes(bytes);
+    return Base64.getEncoder().encodeToString(bytes);
   }
 
   @Test

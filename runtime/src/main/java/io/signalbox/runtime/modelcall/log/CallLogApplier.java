@@ -189,8 +189,8 @@ record CallLogApplier(
                 start.run().tenant(), start.caller().owner(), start.request().stored());
     List<TaintEvidence> evidence =
         item.evidence()
-            .or(() -> request.get().map(it -> LateFindings.analyze(start, marked.get(), it)))
-            .map(CompletableFuture::join)
+            .map(Supplier::get)
+            .or(() -> request.get().map(it -> LateFindings.analyze(start, marked.get(), it).join()))
             .orElseGet(() -> LateFindings.unknown(marked.get()));
     return entry.endedWith(LateFindings.complete(marked.get(), evidence));
   }

@@ -40,6 +40,7 @@ final class CallLogWorkers {
   private final Database database;
   private final CallLogWriter writer;
   private final UnappliedEntries unapplied;
+  private final LateFindings lateFindings;
   private final CallLogApplier applier;
   private final OutageDetector detector;
   private volatile boolean isStopped;
@@ -56,6 +57,7 @@ final class CallLogWorkers {
       long id,
       CallLogWriter writer,
       UnappliedEntries unapplied,
+      LateFindings lateFindings,
       CallLogApplier applier,
       OutageDetector detector) {
     this.detector = detector;
@@ -63,6 +65,7 @@ final class CallLogWorkers {
     this.database = applier.database();
     this.writer = writer;
     this.unapplied = unapplied;
+    this.lateFindings = lateFindings;
     this.applier = applier;
   }
 
@@ -109,6 +112,7 @@ final class CallLogWorkers {
   }
 
   private boolean apply() throws SQLException {
+    lateFindings.startWaiting();
     boolean isHeartbeatDue =
         applied > 0 && System.nanoTime() - appliedAt > HEARTBEAT_INTERVAL.toNanos();
     if (applied >= unapplied.committed() && (!isHeartbeatDue || sendHeartbeat())) {

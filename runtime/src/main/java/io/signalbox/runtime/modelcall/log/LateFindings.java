@@ -9,7 +9,10 @@ import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEvent.CallJudged;
 import io.signalbox.protocol.support.concurrent.ComputePool;
+import io.signalbox.protocol.support.concurrent.YieldPoint;
 import io.signalbox.runtime.modelcall.taint.CachingTranscriptAnalyzer;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -17,13 +20,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Adds the notes of taint tracking to a call whose reply did not wait for them. The call's end is
  * committed with a mark in their place, and is applied only once they have replaced it. Readers
  * wait for that as they do for any entry. The analysis needs only the entry and its request, so any
- * node can repeat it after a crash. Thread-safe.
+ * node can repeat it after a crash.
+ *
+ * <p>The log applies its entries in batches, so their analyses run in batches too. Most are shorter
+ * than the hand-over to another thread. Thread-safe.
  */
 final class LateFindings {
 
@@ -38,18 +45,100 @@ final class LateFindings {
   /** The analyses take turns of their own, so that no tenant's other work delays the log. */
   private static final String POOL_SHARE = "|call log";
 
+  /** A batch of this size starts before the log asks for it. */
+  private static final int BATCH_BYTES = MAX_REQUEST_BYTES / 4;
+
+  private final Duration batchTimeout;
   private final Semaphore requestBytes = new Semaphore(MAX_REQUEST_BYTES);
 
-  /** Starts the analysis, unless the end lacks a part of the calls or too many are running. */
-  Optional<CompletableFuture<List<TaintEvidence>>> tryStart(
+  // This object's lock guards these fields.
+  private List<Analysis> waiting = new ArrayList<>();
+  private int waitingBytes;
+
+  /**
+   * Creates the analyses of one node.
+   *
+   * @param batchTimeout the time after which the rest of a batch no longer waits for a slow member
+   */
+  LateFindings(Duration batchTimeout) {
+    this.batchTimeout = batchTimeout;
+  }
+
+  private record Analysis(
+      CallStart start,
+      CallEnd end,
+      ClientRequest request,
+      CompletableFuture<List<TaintEvidence>> result) {}
+
+  /**
+   * Queues the analysis, unless the end lacks a part of the calls or too many are unfinished. The
+   * returned supplier waits for the evidence.
+   */
+  Optional<Supplier<List<TaintEvidence>>> tryQueue(
       CallStart start, CallEnd end, List<LocalToolCall> calls, ClientRequest request) {
     int bytes = Math.max(request.body().bytes().length, MIN_REQUEST_BYTES);
     boolean isRepeatable =
         callsIn(end).equals(calls.stream().map(it -> it.withSchema(Optional.empty())).toList());
-    return isRepeatable && requestBytes.tryAcquire(bytes)
-        ? Optional.of(
-            analyze(start, end, request).whenComplete((_, _) -> requestBytes.release(bytes)))
-        : Optional.empty();
+    if (!isRepeatable || !requestBytes.tryAcquire(bytes)) {
+      return Optional.empty();
+    }
+    var result = new CompletableFuture<List<TaintEvidence>>();
+    var released = result.whenComplete((_, _) -> requestBytes.release(bytes));
+    if (add(new Analysis(start, end, request, result), bytes) >= BATCH_BYTES) {
+      startWaiting();
+    }
+    return Optional.of(
+        () -> {
+          if (!released.isDone()) {
+            startWaiting();
+          }
+          return released.join();
+        });
+  }
+
+  private synchronized int add(Analysis analysis, int bytes) {
+    waiting.add(analysis);
+    waitingBytes += bytes;
+    return waitingBytes;
+  }
+
+  private synchronized List<Analysis> takeWaiting() {
+    List<Analysis> batch = waiting;
+    waiting = new ArrayList<>();
+    waitingBytes = 0;
+    return batch;
+  }
+
+  /** Starts the queued analyses as one computation. */
+  void startWaiting() {
+    List<Analysis> batch = takeWaiting();
+    if (!batch.isEmpty()) {
+      var _ =
+          ComputePool.SHARED
+              .submit(POOL_SHARE, batchTimeout, () -> analyzeInTurn(batch))
+              .exceptionally(_ -> analyzeRestApart(batch));
+    }
+  }
+
+  private static boolean analyzeInTurn(List<Analysis> batch) {
+    for (Analysis it : batch) {
+      var evidence =
+          CachingTranscriptAnalyzer.analyzeWithoutRules(
+              it.start(), it.request(), callsIn(it.end()));
+      // An analysis that the batch's deadline has interrupted must not count as a failed one.
+      YieldPoint.pass();
+      it.result().complete(evidence);
+    }
+    return true;
+  }
+
+  private static boolean analyzeRestApart(List<Analysis> batch) {
+    for (Analysis it : batch) {
+      if (!it.result().isDone()) {
+        var _ = analyze(it.start(), it.end(), it.request()).thenAccept(it.result()::complete);
+      }
+    }
+    return false;
   }
 
   /** Returns the evidence for each call. The result never fails. */

@@ -26,6 +26,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -48,7 +49,7 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
   private final CallLogSettings settings;
   private final StagedEntryCodec codec;
   private final UnappliedEntries unapplied = new UnappliedEntries();
-  private final LateFindings lateFindings = new LateFindings();
+  private final LateFindings lateFindings = new LateFindings(Duration.ofSeconds(1));
   private final SharedTimeout outageCheck = new SharedTimeout(OUTAGE_CHECK_INTERVAL);
   private final CallLogWriter writer;
   private final CallLogWorkers workers;
@@ -74,7 +75,8 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
         new CallLogWriter(
             id, database, new CallSpool(settings.spoolFolder(), id), unapplied, outage.detector());
     CallLogApplier applier = new CallLogApplier(database, keys, threads, codec);
-    this.workers = new CallLogWorkers(id, writer, unapplied, applier, outage.detector());
+    this.workers =
+        new CallLogWorkers(id, writer, unapplied, lateFindings, applier, outage.detector());
     database.serverChanges().subscribe(writer::restage);
     workers.start(new CallLogRecovery(id, applier, settings, outage));
   }
@@ -133,7 +135,7 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
     private final int requestBytes;
     private final boolean mayContinue;
     private final long openedAtNanos = System.nanoTime();
-    private Optional<CompletableFuture<List<TaintEvidence>>> evidence = Optional.empty();
+    private Optional<Supplier<List<TaintEvidence>>> evidence = Optional.empty();
     private boolean isRequestWritten;
     private boolean hasStarted;
     private boolean hasTimedOut;
@@ -175,7 +177,7 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
 
     @Override
     public boolean analyzeLater(CallStart start, CallEnd end, List<LocalToolCall> calls) {
-      evidence = lateFindings.tryStart(start, end, calls, sent);
+      evidence = lateFindings.tryQueue(start, end, calls, sent);
       return evidence.isPresent();
     }
 
@@ -197,8 +199,9 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
         List<ShareCharge> charges,
         Optional<ThreadStore.Response> response) {
       Optional<PendingRequest> unwritten = Optional.of(request).filter(_ -> !isRequestWritten);
-      StagedEntry entry =
-          new StagedEntry(call, attempts, charges, unwritten.map(PendingRequest::stage), response);
+      var staged =
+          unwritten.map(it -> it.stage(unapplied.findLatestRequest(it.reference().thread())));
+      StagedEntry entry = new StagedEntry(call, attempts, charges, staged, response);
       byte[] encoded = codec.encode(entry);
       long bytes = 2L * encoded.length + (isRequestWritten ? 0 : requestBytes);
       isRequestWritten = true;

@@ -2,11 +2,13 @@ package io.signalbox.runtime.modelcall.log;
 
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.runtime.modelcall.store.PendingRequest;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The entries of this node's writer that are not yet applied, by number. They spare the applier the
@@ -17,23 +19,30 @@ final class UnappliedEntries {
   private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
   private final NavigableMap<Long, Item> items = new TreeMap<>();
+  private final Map<String, PendingRequest> latestByThread = new HashMap<>();
   private long bytes;
   private long committed;
 
   /**
    * An entry, the request that must be stored before it, and the memory that both take.
    *
-   * @param evidence the analysis of its {@link LateFindings}, if this node has started one
+   * @param evidence waits for its {@link LateFindings}, if this node has queued their analysis
    */
   record Item(
       StagedEntry entry,
       Optional<PendingRequest> request,
-      Optional<CompletableFuture<List<TaintEvidence>>> evidence,
+      Optional<Supplier<List<TaintEvidence>>> evidence,
       long bytes) {}
 
   synchronized void add(long number, Item item) {
     items.put(number, item);
     bytes += item.bytes();
+    item.request().ifPresent(it -> latestByThread.put(it.reference().thread(), it));
+  }
+
+  /** Returns the latest request of a thread among these entries. It precedes any new entry. */
+  synchronized Optional<PendingRequest> findLatestRequest(String thread) {
+    return Optional.ofNullable(latestByThread.get(thread));
   }
 
   synchronized boolean isFull() {
@@ -68,7 +77,9 @@ final class UnappliedEntries {
   /** Forgets the entries up to a number, which must be in the database or the spool. */
   synchronized void forget(long last) {
     while (!items.isEmpty() && items.firstKey() <= last) {
-      bytes -= items.pollFirstEntry().getValue().bytes();
+      Item item = items.pollFirstEntry().getValue();
+      bytes -= item.bytes();
+      item.request().ifPresent(it -> latestByThread.remove(it.reference().thread(), it));
     }
   }
 }

@@ -72,6 +72,25 @@ record ChainedRequest(
     return blocks.apply(part, from);
   }
 
+  /** Returns whether the request is too large for a single row, which would share no block. */
+  boolean needsSegments() {
+    long bytes = 0;
+    for (RequestPart part : RequestPart.values()) {
+      bytes += storedBlocks(part, 0).stream().mapToLong(RequestBlock::length).sum();
+    }
+    return bytes > SegmentCodec.MAX_SMALL_BYTES;
+  }
+
+  /** Returns the number of blocks with which a part begins in both requests. */
+  int sharedBlocks(RequestPart part, ChainedRequest other) {
+    int count = Math.min(chain(part).size(), other.chain(part).size());
+    // A digest covers all blocks before it.
+    while (count > 0 && !chain(part).get(count - 1).equals(other.chain(part).get(count - 1))) {
+      count--;
+    }
+    return count;
+  }
+
   private static List<RequestBlock> fingerprints(
       RequestPart part, List<RequestBlock> blocks, UUID digest) {
     return blocks.stream()

@@ -41,14 +41,26 @@ public final class PendingRequest {
         ThreadDigests.format(identity.id()), ThreadDigests.format(request.digest()));
   }
 
-  /** Returns the part of the request that its thread lacks, as far as this node knows. */
-  public StagedRequest stage() {
+  /**
+   * Returns the part of the request that its thread lacks, as far as this node knows.
+   *
+   * @param earlier a request of the thread that is not stored yet, but will be before this one
+   */
+  public StagedRequest stage(Optional<PendingRequest> earlier) {
     ThreadCache cache = threads.cache();
     Optional<ThreadVersion> thread = cache.find(identity.id());
+    // A node that recovers an opening request may plan a new thread, for which it needs all blocks.
+    Optional<ChainedRequest> before =
+        earlier
+            .map(it -> it.request)
+            .filter(it -> !identity.isOpening() && it.kept() && it.needsSegments());
     return StagedRequest.of(
         identity,
         request,
-        part -> thread.map(it -> cache.findPrefix(it, request.chain(part)).length()).orElse(0));
+        part ->
+            Math.max(
+                thread.map(it -> cache.findPrefix(it, request.chain(part)).length()).orElse(0),
+                before.map(it -> request.sharedBlocks(part, it)).orElse(0)));
   }
 
   /** Stores the request in its thread, unless that has succeeded or is in progress. */

@@ -102,25 +102,34 @@ public final class PostgresThreadStore implements ThreadStore {
 
   CompletionStage<Boolean> write(
       ThreadIdentity identity, Arrival arrival, ChainedRequest request, boolean isLogged) {
-    Optional<ThreadWrite> planned =
-        cache
-            .find(identity.id())
-            .<ThreadWrite>map(
-                thread ->
-                    ThreadWrite.RequestRows.plan(
-                        identity,
-                        thread,
-                        false,
-                        arrival,
-                        request,
-                        part -> cache.findPrefix(thread, request.chain(part))))
-            .or(
-                () ->
-                    identity.isOpening()
-                        ? Optional.of(planNewThread(identity, arrival, request, isLogged))
-                        : Optional.empty());
     return commit(
-        planned, connection -> planFromDatabase(connection, identity, arrival, request, isLogged));
+        planFromCache(identity, arrival, request, isLogged),
+        connection -> planFromDatabase(connection, identity, arrival, request, isLogged));
+  }
+
+  private Optional<ThreadWrite> planFromCache(
+      ThreadIdentity identity, Arrival arrival, ChainedRequest request, boolean isLogged) {
+    try {
+      return cache
+          .find(identity.id())
+          .<ThreadWrite>map(
+              thread ->
+                  ThreadWrite.RequestRows.plan(
+                      identity,
+                      thread,
+                      false,
+                      arrival,
+                      request,
+                      part -> cache.findPrefix(thread, request.chain(part))))
+          .or(
+              () ->
+                  identity.isOpening()
+                      ? Optional.of(planNewThread(identity, arrival, request, isLogged))
+                      : Optional.empty());
+    } catch (IllegalStateException _) {
+      // Another node staged the request without blocks of which this node has not heard.
+      return Optional.empty();
+    }
   }
 
   private ThreadIdentity identify(Submission submission, SplitRequest split) {

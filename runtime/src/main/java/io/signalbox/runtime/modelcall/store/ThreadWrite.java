@@ -3,7 +3,6 @@ package io.signalbox.runtime.modelcall.store;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ThreadStore;
-import io.signalbox.runtime.modelcall.store.SplitRequest.RequestBlock;
 import io.signalbox.runtime.modelcall.store.SplitRequest.RequestPart;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Rows that are committed together or not at all. They are ready to send. */
 @SuppressWarnings("ArrayRecordComponent") // Rows are never compared.
@@ -85,9 +83,7 @@ sealed interface ThreadWrite {
      */
     static RequestRows planLogged(
         ThreadIdentity identity, ThreadVersion thread, Arrival arrival, ChainedRequest request) {
-      var blocks =
-          Stream.of(RequestPart.values()).flatMap(part -> request.storedBlocks(part, 0).stream());
-      if (blocks.mapToLong(RequestBlock::length).sum() <= SegmentCodec.MAX_SMALL_BYTES) {
+      if (!request.needsSegments()) {
         var heads = RequestHeads.inline(request, thread.cipher());
         return new RequestRows(identity, thread, true, arrival, heads, List.of());
       }
