@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.LongNode;
@@ -84,6 +85,7 @@ final class SessionTranscript {
     while (from > 0) {
       TranscriptEntry entry = transcript.get(from - 1);
       size += entry.content().length() + entry.metadataJson().length();
+      size += entry.thoughts().map(it -> TextNode.valueOf(it).toString().length()).orElse(0);
       if (size > MAX_TRANSFER_CHARACTERS) {
         break;
       }

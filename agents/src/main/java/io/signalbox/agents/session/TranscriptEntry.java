@@ -1,5 +1,8 @@
 package io.signalbox.agents.session;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.Json;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -13,15 +16,27 @@ import java.util.Optional;
 /**
  * One line of a transcript as a session holds it. Few sessions are ever viewed, so the metadata is
  * kept as JSON text, which takes a third of a tree's memory. A snapshot stores the view.
+ *
+ * @param thoughts the metadata's long reasoning, which all entries of one reply share
  */
 record TranscriptEntry(
-    Instant at, String role, String content, Optional<String> tool, String metadataJson) {
+    Instant at, String role, String content, Optional<String> tool, String metadataJson, Optional<String> thoughts) {
+  private static final String THOUGHTS = "thoughts";
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static TranscriptEntry of(SessionView.Entry it) {
+    JsonNode metadata = it.metadata();
+    // A blob's reference is a text too, but of a class of its own.
+    Optional<String> thoughts =
+        Optional.of(metadata.path(THOUGHTS))
+            .filter(value -> value.getClass() == TextNode.class)
+            .map(JsonNode::textValue);
+    if (thoughts.isPresent()) {
+      metadata = Json.object().<ObjectNode>setAll((ObjectNode) metadata).putNull(THOUGHTS);
+    }
     try {
-      String metadata = StorageJson.MAPPER.writeValueAsString(it.metadata());
-      return new TranscriptEntry(it.at(), it.role(), it.content(), it.tool(), metadata);
+      String json = StorageJson.MAPPER.writeValueAsString(metadata);
+      return new TranscriptEntry(it.at(), it.role(), it.content(), it.tool(), json, thoughts);
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException(e);
     }
@@ -35,7 +50,9 @@ record TranscriptEntry(
   /** Parses the metadata into a new tree. */
   JsonNode metadata() {
     try {
-      return StorageJson.MAPPER.readValue(metadataJson, JsonNode.class);
+      JsonNode metadata = StorageJson.MAPPER.readValue(metadataJson, JsonNode.class);
+      thoughts.ifPresent(it -> ((ObjectNode) metadata).put(THOUGHTS, it));
+      return metadata;
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException(e);
     }

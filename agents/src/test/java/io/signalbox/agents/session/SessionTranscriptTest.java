@@ -1,5 +1,7 @@
 package io.signalbox.agents.session;
 
+import io.signalbox.protocol.agent.SessionView;
+import io.signalbox.protocol.Json;
 import static io.signalbox.agents.session.SessionFixtures.NOW;
 import static io.signalbox.agents.session.SessionFixtures.agent;
 import static io.signalbox.agents.session.SessionFixtures.call;
@@ -61,6 +63,18 @@ class SessionTranscriptTest {
     assertThat(summarised.transcript())
         .extracting(it -> it.metadata().path("purpose").asText())
         .containsExactly("", "", "summary");
+  }
+
+  @Test
+  void anEntryKeepsItsMetadataInOrderAndSharesItsThoughts() {
+    var metadata = SessionFixtures.json("{'key':'k1','thoughts':'Hm.','usage':{'inputTokens':7}}");
+    var view = new SessionView.Entry(NOW, "agent", "Hi.", Optional.empty(), metadata);
+
+    TranscriptEntry entry = TranscriptEntry.of(view);
+
+    assertThat(entry.view().metadata()).hasToString(metadata.toString());
+    assertThat(entry.thoughts()).containsSame(metadata.get("thoughts").textValue());
+    assertThat(Json.tree(entry)).isEqualTo(Json.tree(view));
   }
 
   private static SessionEvent reply(String result) {

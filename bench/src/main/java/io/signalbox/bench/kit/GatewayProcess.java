@@ -95,8 +95,11 @@ public final class GatewayProcess implements AutoCloseable {
       command.add("-XX:AOTCache=" + STARTUP_CACHE);
     }
     command.addAll(flags);
-    if (flags.contains("-XX:+UseG1GC")) { // G1 sizes its young generation itself.
-      command.removeAll(List.of("-XX:+UseSerialGC", "-Xmn640m"));
+    if (flags.contains("-XX:+UseG1GC")) {
+      command.remove("-XX:+UseSerialGC");
+    }
+    if (!command.contains("-XX:+UseSerialGC")) { // G1 sizes its young generation itself.
+      command.removeIf(it -> it.startsWith("-Xmn"));
     }
     command.addAll(List.of("-cp", classPath, mainClass));
     return command;
@@ -120,7 +123,7 @@ public final class GatewayProcess implements AutoCloseable {
           .environment()
           .compute(
               "SIGNALBOX_JAVA_OPTS",
-              (_, own) -> (own == null ? "-Xmx1g" : own) + " " + String.join(" ", flags));
+              (_, own) -> (own == null ? "-Xms512m -Xmx2g" : own) + " " + String.join(" ", flags));
     }
     return launch(builder, data, arguments);
   }

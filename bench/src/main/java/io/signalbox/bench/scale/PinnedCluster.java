@@ -38,10 +38,9 @@ final class PinnedCluster implements AutoCloseable {
   private static final List<String> FLAGS =
       List.of(
           "-XX:ActiveProcessorCount=1",
-          // One full collection would distort a round.
+          // A heap that still grows would distort a round.
           "-Xms2g",
           "-Xmx2g",
-          "-Xmn640m",
           "-Dsignalbox.cluster.shards=" + SHARDS,
           // A request to a full or cold node waits instead of failing.
           "-Dsignalbox.http.ask-timeout=30s",

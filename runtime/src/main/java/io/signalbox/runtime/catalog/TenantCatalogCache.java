@@ -1,5 +1,6 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.protocol.llm.wire.EncodedTextCache;
 import io.signalbox.analysis.taint.AnalysisCache;
 import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.engine.definition.DefinitionReadResult;
@@ -283,6 +284,7 @@ final class TenantCatalogCache {
     Snapshot last = current(tenant);
     if (last.definitions() != revision.definitions()) {
       AnalysisCache.invalidate(tenant); // An erasure reaches the nodes as a new revision.
+      EncodedTextCache.SHARED.invalidate();
     }
     if (last.server() != server
         || last.definitions() != revision.definitions()

@@ -44,9 +44,6 @@ import java.util.stream.Stream;
  * provider refuses. An instance serves one attempt on one thread.
  */
 final class AgentRequester implements ProviderRequester {
-  private static final EncodedTextCache TEXTS =
-      new EncodedTextCache(Runtime.getRuntime().maxMemory() / 32);
-
   private final ProviderEndpoint provider;
   private final ModelRequest request;
   private final ToolNameMapping names;
@@ -136,7 +133,7 @@ final class AgentRequester implements ProviderRequester {
     var prompts =
         new AgentPrompts(request, names, operation.api(), schemaAllowsTools, joins, features);
     Prompt prompt = deployment.parameters().addTo(prompts.build());
-    RawJson body = RawJson.of(provider.translate(prompt, operation, losses), TEXTS);
+    RawJson body = RawJson.of(provider.translate(prompt, operation, losses), EncodedTextCache.SHARED);
     requestBytes =
         request.attachments().findAny().isEmpty()
             ? body.bytes().length

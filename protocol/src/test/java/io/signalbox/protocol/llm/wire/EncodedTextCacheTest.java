@@ -43,7 +43,16 @@ class EncodedTextCacheTest {
     assertThat(cache.size()).isEqualTo(1);
     RawJson.of(theirs, cache);
     assertThat(cache.size()).isEqualTo(2);
+    cache.invalidate();
+    assertThat(cache.size()).isZero();
     assertThat(mine).as("in use until here").isEqualTo(theirs);
+  }
+
+  @Test
+  void aFileIsNotKept() {
+    var cache = new EncodedTextCache(64 << 20);
+    RawJson.of(Json.object().put("data", "a".repeat(EncodedTextCache.MAX_LENGTH + 1)), cache);
+    assertThat(cache.size()).isZero();
   }
 
   @Test
