@@ -13,7 +13,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code approvals} command, which lists approval requests or shows one in full. */
-@CommandLine.Command(name = "approvals", description = "Alone, it lists the requests, or shows ID.")
+@CommandLine.Command(
+    name = "approvals",
+    description = {
+      "Alone, it lists the requests, or shows ID.",
+      "If teams are separated, the list withholds another person's arguments unless you are asked to approve them. A warning in a title marks a call that may repeat one from before a restart."
+    })
 final class ApprovalsCommand extends PageCommand {
   @Parameters(
       index = "0",

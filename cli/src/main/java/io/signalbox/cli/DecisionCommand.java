@@ -226,7 +226,8 @@ abstract class DecisionCommand extends ServerCommand {
   @Option(
       names = "--request",
       paramLabel = "NUMBER",
-      description = "Decide only if the request that `approvals ID` showed is still the open one.")
+      description =
+          "Decide only if the request that `approvals ID` showed is still the open one. At a terminal, approving a later request than the first needs it.")
   private Optional<Integer> request = Optional.empty();
 
   /** Reads the approval, and binds the decision to that request unless the user has named one. */

@@ -10,7 +10,10 @@ import picocli.CommandLine.Parameters;
 /** The {@code defaults} command, which shows, takes or undoes the step to the safe defaults. */
 @CommandLine.Command(
     name = "defaults",
-    description = "Show the defaults, turn on the safe ones (0.7), or undo that (0.6).")
+    description = {
+      "Show the defaults, turn on the safe ones (0.7), or undo that (0.6).",
+      "See docs/administration/safe-defaults.md."
+    })
 final class DefaultsCommand extends ServerCommand {
   private static final String PATH = "/v1/access-settings";
   private static final String SAFE = "0.7";

@@ -20,7 +20,11 @@ import picocli.CommandLine.Parameters;
  */
 @CommandLine.Command(
     name = "import-openapi",
-    description = "Import the operations of an OpenAPI document as tools.")
+    description = {
+      "Import the operations of an OpenAPI document as tools.",
+      "An existing service keeps every setting that no option replaces.",
+      "See docs/guides/openapi.md."
+    })
 final class ImportOpenApiCommand extends ServerCommand {
   private static final String PATH = "/v1/openapi-services/";
 
@@ -30,17 +34,22 @@ final class ImportOpenApiCommand extends ServerCommand {
   @Parameters(
       index = "1",
       paramLabel = "FILE|URL",
-      description = "The document in JSON or YAML. Use - for standard input.")
+      description =
+          "The document in JSON or YAML, or - for standard input. The server downloads a URL.")
   private String source = "";
 
   @Option(
       names = "--operations",
       split = ",",
       paramLabel = "OPERATION",
-      description = "Ids, patterns such as 'list*', or the risks read, write and destructive.")
+      description =
+          "Ids, patterns such as 'list*', or the risks read, write and destructive. By default, a new service gets all supported operations.")
   private List<String> operations = new ArrayList<>();
 
-  @Option(names = "--base-url", paramLabel = "URL", description = "The address of the service.")
+  @Option(
+      names = "--base-url",
+      paramLabel = "URL",
+      description = "The address of the service. The default is the document's first server.")
   private Optional<String> baseUrl = Optional.empty();
 
   @Option(names = "--secret", paramLabel = "NAME", description = "The secret for the calls.")
@@ -49,7 +58,8 @@ final class ImportOpenApiCommand extends ServerCommand {
   @Option(
       names = "--scheme",
       paramLabel = "SCHEME",
-      description = "How to send the secret: bearer, basic, header:NAME or query:NAME.")
+      description =
+          "How to send the secret: bearer, basic, header:NAME or query:NAME. The default comes from the document.")
   private Optional<String> scheme = Optional.empty();
 
   @Option(

@@ -15,7 +15,11 @@ import picocli.CommandLine.Parameters;
 /** The {@code incident} command, which finds the readers of poisoned content. */
 @CommandLine.Command(
     name = "incident",
-    description = "List the threads and runs that read some content, and what each did afterwards.")
+    description = {
+      "List the threads and runs that read some content, and what each did afterwards.",
+      "Give a passage, --page, --document or --call.",
+      "See docs/administration/incidents.md."
+    })
 final class IncidentCommand extends ServerCommand {
   private static final int MAX_RETRIES = 15;
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
@@ -41,7 +45,8 @@ final class IncidentCommand extends ServerCommand {
   @Option(
       names = "--call",
       paramLabel = "RUN-NUMBER",
-      description = "The key of a call whose result is poisoned, as the run's history shows it.")
+      description =
+          "The key of a call whose result is poisoned, as the run's history shows it. After a restore, give its `key` and not its `idempotencyKey`.")
   private Optional<String> call = Optional.empty();
 
   @Option(

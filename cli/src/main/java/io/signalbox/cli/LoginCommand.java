@@ -16,14 +16,20 @@ import picocli.CommandLine.Option;
  * The {@code login} command. It prints the steps for the person to standard error and the coding
  * agents' settings to standard output. Only {@code --print-key} prints the key.
  */
-@Command(name = "login", description = "Sign in through the browser and store a personal key.")
+@Command(
+    name = "login",
+    description = {
+      "Sign in through the browser and store a personal key.",
+      "The key and the server's address are stored in login.json in the data folder, with mode 600. To sign out, revoke the key in the console and delete the file."
+    })
 final class LoginCommand extends ServerCommand {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   @Option(
       names = "--team",
       paramLabel = "TEAM",
-      description = "The team that pays for the key's calls.")
+      description =
+          "The team that pays for the key's calls. Otherwise you choose it in the browser.")
   private Optional<String> team = Optional.empty();
 
   @Option(names = "--name", paramLabel = "NAME", description = "The name of the key.")

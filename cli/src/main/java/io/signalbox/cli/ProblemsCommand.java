@@ -23,13 +23,18 @@ final class ProblemsCommand extends PageCommand {
   @Parameters(arity = "0..1", paramLabel = "ID", description = "The problem to show.")
   private String id = "list";
 
-  @Option(names = "--state", description = "Filter by open, watching, muted or resolved.")
+  @Option(
+      names = "--state",
+      paramLabel = "STATE",
+      description = "Filter by open, watching, muted or resolved.")
   private Optional<String> state = Optional.empty();
 
   @Option(names = "--unfinished", description = "List only problems that have runs to repair.")
   private boolean unfinished;
 
-  @Option(names = "--overview", description = "Also show each problem's error and customers.")
+  @Option(
+      names = "--overview",
+      description = "Also show each problem's error, customers and recipients.")
   private boolean overview;
 
   @Override

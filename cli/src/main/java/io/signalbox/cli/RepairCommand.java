@@ -11,7 +11,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code problems repair} command. The gateway does the work, and the command follows it. */
-@CommandLine.Command(name = "repair", description = "Continue the unfinished runs of a problem.")
+@CommandLine.Command(
+    name = "repair",
+    description = {
+      "Continue the unfinished runs of a problem.",
+      "The exit code is 0 only if all were repaired. Interrupting the command does not stop the repair.",
+      "See docs/guides/repair.md#repair-all-runs-of-a-problem."
+    })
 final class RepairCommand extends ServerCommand {
   private static final int MAX_FAILED_POLLS = 300;
   private static final String PROGRESS =
@@ -26,7 +32,9 @@ final class RepairCommand extends ServerCommand {
   @Option(names = "--migrate", paramLabel = "VERSION", description = "Migrate each run first.")
   private Optional<String> version = Optional.empty();
 
-  @Option(names = "--resend-unknown", description = "Also resend writes whose outcome is unknown.")
+  @Option(
+      names = "--resend-unknown",
+      description = "Also resend writes whose outcome is unknown. Check the other system first.")
   private boolean resendUnknown;
 
   @Option(

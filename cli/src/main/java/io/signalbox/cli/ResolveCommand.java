@@ -13,7 +13,10 @@ import picocli.CommandLine.Parameters;
 /** The {@code resolve} command, which reports the results of calls whose outcomes are unknown. */
 @CommandLine.Command(
     name = "resolve",
-    description = "Resolve a call with an unknown outcome so that its run can continue.")
+    description = {
+      "Resolve a call with an unknown outcome so that its run can continue.",
+      "See docs/concepts/delivery-guarantees.md#resolve-an-unknown-outcome."
+    })
 final class ResolveCommand extends ServerCommand {
   @Parameters(
       index = "0",
@@ -41,7 +44,8 @@ final class ResolveCommand extends ServerCommand {
   @Option(
       names = "--call",
       paramLabel = "KEY",
-      description = "The call to resolve, if the run is waiting for several or for none.")
+      description =
+          "The call's ID or idempotency key. It is needed if the run waits for several calls, or no longer for this one.")
   private Optional<String> call = Optional.empty();
 
   @Option(
@@ -54,7 +58,7 @@ final class ResolveCommand extends ServerCommand {
       names = "--from",
       paramLabel = "FILE",
       description =
-          "Resolve many calls. Each line has the ID of a call or a run, an outcome, and optionally a JSON result.")
+          "Resolve many calls. Each line is CALL OUTCOME [RESULT], with an ID from `runs unresolved`. A run's ID stands for the first call that a person resolves in it. The exit code is 1 if a line resolves nothing.")
   private Optional<String> from = Optional.empty();
 
   @Option(names = "--dry-run", description = "With --from, only show what would be resolved.")

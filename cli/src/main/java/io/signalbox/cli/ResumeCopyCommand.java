@@ -6,7 +6,11 @@ import picocli.CommandLine.Option;
 /** The {@code resume} command, which declares that a frozen copy replaces its original. */
 @CommandLine.Command(
     name = "resume",
-    description = "Start new work on a restored database, and repeat no write of earlier runs.")
+    description = {
+      "Start new work on a restored database, and repeat no write of earlier runs.",
+      "It declares that the frozen copy replaces its original, and needs an operator's key and a finalized upgrade.",
+      "See docs/operations/backup.md#copies-start-frozen."
+    })
 final class ResumeCopyCommand extends ServerCommand {
   @Option(names = "--yes", description = "Do not ask whether the original has stopped.")
   private boolean yes;

@@ -38,7 +38,8 @@ abstract class RunControlCommand extends ServerCommand {
     @Option(
         names = "--migrate",
         paramLabel = "VERSION",
-        description = "First migrate the run to this version of its workflow, or to latest.")
+        description =
+            "First migrate the run to this version of its workflow, or to latest. The migration stays if the retry is refused.")
     private Optional<String> version = Optional.empty();
 
     @Option(

@@ -7,7 +7,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code runs} command, which lists runs or shows one. */
-@CommandLine.Command(name = "runs", description = "Alone, it lists the newest runs, or shows RUN.")
+@CommandLine.Command(
+    name = "runs",
+    description = {
+      "Alone, it lists the newest runs, or shows RUN.",
+      "This command, watch, why and resolve also accept the last eight characters of a run's ID."
+    })
 final class RunsCommand extends PageCommand {
   @Parameters(
       index = "0",

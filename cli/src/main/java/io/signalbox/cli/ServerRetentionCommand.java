@@ -17,7 +17,10 @@ import picocli.CommandLine.Parameters;
  */
 @CommandLine.Command(
     name = "server-retention",
-    description = "Show the database's growth, or set how long all tenants keep finished work.")
+    description = {
+      "Show the database's growth, or set how long all tenants keep finished work.",
+      "It needs an operator's key."
+    })
 final class ServerRetentionCommand extends ServerCommand {
   static final String DATABASE = "/v1/cluster/database";
   private static final String RETENTION = "/v1/cluster/retention";
@@ -27,7 +30,8 @@ final class ServerRetentionCommand extends ServerCommand {
   @Parameters(
       arity = "0..1",
       paramLabel = "TIME",
-      description = "Days such as 90d, or forever. Older work is deleted permanently.")
+      description =
+          "Days such as 90d, an ISO 8601 duration, or forever. Older work is deleted permanently.")
   private Optional<String> time = Optional.empty();
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")

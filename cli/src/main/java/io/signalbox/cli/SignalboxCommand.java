@@ -119,7 +119,10 @@ final class SignalboxCommand {
     noun(AuditCommand.class, "List and verify the audit log, set retention, trace incidents.")
         .verbs(LauncherCommands.verify(), RetentionCommand.class, IncidentCommand.class);
     var completion = CommandSpec.forAnnotatedObject(new GenerateCompletion()).name("completion");
-    completion.usageMessage().description("Load it with: source <(signalbox completion)");
+    completion
+        .usageMessage()
+        .description(
+            "Save the completion script in a file, and `source` that file in ~/.bashrc or ~/.zshrc.");
     noun(completion, "Print the completion script for bash and zsh.");
   }
 

@@ -9,7 +9,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code run} command, which starts a workflow run. */
-@CommandLine.Command(name = "run", description = "Start a run of a workflow.")
+@CommandLine.Command(
+    name = "run",
+    description = {
+      "Start a run of a workflow.",
+      "The exit code is 1 if the returned run has faulted."
+    })
 final class StartRunCliCommand extends ServerCommand {
   @Parameters(
       index = "0",
@@ -31,10 +36,7 @@ final class StartRunCliCommand extends ServerCommand {
       description = "The run ID. An ID that is already in use is rejected.")
   private Optional<String> id = Optional.empty();
 
-  @Option(
-      names = "--label",
-      paramLabel = "KEY=VALUE",
-      description = "A label for the run. This option may be repeated.")
+  @Option(names = "--label", paramLabel = "KEY=VALUE", description = "A label for the run.")
   private Map<String, String> labels = Map.of();
 
   @Option(
@@ -42,10 +44,13 @@ final class StartRunCliCommand extends ServerCommand {
       arity = "0..1",
       paramLabel = "PT30S",
       fallbackValue = "PT30S",
-      description = "Wait up to this long for the run to end or to block on an external event.")
+      description =
+          "Wait up to this long for the run to end or to block on an external event. The default is PT30S, and the maximum is PT60S.")
   private Optional<String> wait = Optional.empty();
 
-  @Option(names = "--watch", description = "Follow the run's history.")
+  @Option(
+      names = "--watch",
+      description = "Follow the run's history, with the exit code of `runs watch`.")
   private boolean watch;
 
   @Override

@@ -15,7 +15,10 @@ import picocli.CommandLine;
 /** The {@code status} command, which reports whether the local server is running and ready. */
 @CommandLine.Command(
     name = "status",
-    description = "Show the processes and health of the local server.")
+    description = {
+      "Show the processes and health of the local server.",
+      "An administrator also gets the unsafe states. An operator also gets the database's growth, and during an upgrade the findings of `server upgrade check`. The exit code is 1 if the server is not ready."
+    })
 final class StatusCommand extends ServerCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {

@@ -18,7 +18,10 @@ import picocli.CommandLine.Parameters;
 /** The {@code trust} command, which declares whether outsiders can write to tools' results. */
 @CommandLine.Command(
     name = "trust",
-    description = "Declare that outsiders cannot write to tools' results.")
+    description = {
+      "Declare that outsiders cannot write to tools' results.",
+      "See docs/administration/prompt-injection.md#declare-a-tools-trust."
+    })
 final class TrustToolsCommand extends ServerCommand {
   @Parameters(
       paramLabel = "TOOL",
@@ -29,7 +32,8 @@ final class TrustToolsCommand extends ServerCommand {
       names = "--local",
       arity = "1..*",
       paramLabel = "TOOL",
-      description = "Tools that clients execute themselves.")
+      description =
+          "Tools that clients execute themselves. This applies to every client with a tool of that name.")
   private List<String> localTools = new ArrayList<>();
 
   @Option(names = "--revoke", description = "Declare the results untrusted instead.")

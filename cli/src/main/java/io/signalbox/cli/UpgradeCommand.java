@@ -10,7 +10,11 @@ import picocli.CommandLine.Option;
 /** The {@code upgrade} command, which shows whether an upgrade is finalized, or finalizes it. */
 @CommandLine.Command(
     name = "upgrade",
-    description = "Show whether an upgrade is finalized, or finalize it.",
+    description = {
+      "Show whether an upgrade is finalized, or finalize it.",
+      "Both need an operator's key.",
+      "See docs/operations/upgrades.md#finalize."
+    },
     subcommands = UpgradeCommand.FinalizeCommand.class,
     modelTransformer = UpgradeCommand.CheckHelp.class)
 final class UpgradeCommand extends ServerCommand {

@@ -16,7 +16,10 @@ import picocli.CommandLine.Parameters;
 /** The {@code watch} command, which follows a run's history until the run ends. */
 @CommandLine.Command(
     name = "watch",
-    description = "Follow a run from start to end. With --json, print one event per line.")
+    description = {
+      "Follow a run from start to end. With --json, print one event per line.",
+      "The exit code is 0 only if the run completed."
+    })
 final class WatchCommand extends ServerCommand {
   private static final Duration MAX_OUTAGE = Duration.ofMinutes(1);
 

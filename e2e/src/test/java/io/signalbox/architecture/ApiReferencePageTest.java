@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,10 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** Keeps the tables of operations in the API reference equal to the OpenAPI document. */
 final class ApiReferencePageTest {
-  private static final String PAGE = "docs/reference/api.md";
   private static final String DOCUMENT =
       "http-api/src/main/resources/io/signalbox/http/openapi.yaml";
-  private static final String GENERATED = "e2e/target/api.md";
   private static final String MARKER =
       "<!-- ApiReferencePageTest generates the rest of this page from openapi.yaml. -->\n";
   private static final Set<String> METHODS =
@@ -45,19 +41,8 @@ final class ApiReferencePageTest {
 
   @Test
   void thePageListsEveryOperation() throws IOException {
-    Path repository = CompiledClasses.repository();
-    String page = Files.readString(repository.resolve(PAGE));
-    assertThat(page).contains(MARKER);
-    String expected =
-        page.substring(0, page.indexOf(MARKER))
-            + MARKER
-            + table(YAML.readTree(repository.resolve(DOCUMENT).toFile()));
-    Files.createDirectories(repository.resolve("e2e/target"));
-    Files.writeString(repository.resolve(GENERATED), expected);
-
-    assertThat(repository.resolve(PAGE))
-        .as("The page is out of date. To regenerate it, run: cp %s %s", GENERATED, PAGE)
-        .hasContent(expected);
+    String tables = table(YAML.readTree(CompiledClasses.repository().resolve(DOCUMENT).toFile()));
+    GeneratedPages.assertCurrent("api.md", it -> GeneratedPages.replaceRest(it, MARKER, tables));
   }
 
   @Test

@@ -18,10 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
-/** Checks that the CLI reference covers every command, option and launcher variable. */
+/** Keeps the CLI reference equal to the help, and both complete for the launcher's commands. */
 final class CliReferencePageTest {
   private static final String PAGE = "docs/reference/cli.md";
+  private static final String MARKER =
+      "<!-- CliReferencePageTest generates the rest of this page from the commands in cli/. -->\n";
   private static final String LAUNCHER = "signalbox";
 
   /** Matches the patterns of a shell {@code case} branch, such as {@code --follow | -f)}. */
@@ -77,24 +80,10 @@ final class CliReferencePageTest {
   }
 
   @Test
-  void everyCommandIsDocumentedWithItsOptions() throws Exception {
-    String page = read(PAGE);
-    Map<String, CommandLine> nouns = commands().getSubcommands();
-
-    assertThat(nouns).isNotEmpty();
-    for (CommandLine noun : nouns.values()) {
-      assertHasSection(page, noun.getCommandName(), noun);
-      for (CommandLine verb : noun.getSubcommands().values()) {
-        String name = noun.getCommandName() + " " + verb.getCommandName();
-        if (page.contains("# " + name + "\n")) {
-          assertHasSection(page, name, verb);
-        } else {
-          assertThat(section(page, noun.getCommandName()))
-              .as(name)
-              .containsAnyOf("`" + name, "`" + verb.getCommandName());
-        }
-      }
-    }
+  void thePageHasTheHelpOfEveryCommand() throws IOException, ReflectiveOperationException {
+    // This command has the options that clients share, and none of its own.
+    String commands = CliReferencePage.of(commands(), command("agents versions"));
+    GeneratedPages.assertCurrent("cli.md", it -> GeneratedPages.replaceRest(it, MARKER, commands));
   }
 
   @ParameterizedTest
@@ -110,17 +99,21 @@ final class CliReferencePageTest {
 
   @Test
   void everyOptionOfAShellCommandIsDocumented() throws Exception {
-    String page = read(PAGE);
+    String tests = read("e2e/run-tests");
     String script = read("scripts/server.sh");
 
     assertThat(shellOptions(between(script, "\nstart() {", "\n}")))
         .isNotEmpty()
         .isSubsetOf(optionsInHelp("server start"));
-    assertDocumented(
-        "stop and logs",
-        section(page, "server stop") + section(page, "server logs"),
-        shellOptions(between(script, "\nparse_options() {", "\n}")));
-    assertDocumented("test", section(page, "test"), shellOptions(read("e2e/run-tests")));
+    var stopAndLogs = new HashSet<>(optionsInHelp("server stop"));
+    stopAndLogs.addAll(optionsInHelp("server logs"));
+    assertThat(shellOptions(between(script, "\nparse_options() {", "\n}")))
+        .isNotEmpty()
+        .isSubsetOf(stopAndLogs);
+    assertThat(shellOptions(tests))
+        .filteredOn(it -> !Set.of("--help", "-h").contains(it))
+        .isNotEmpty()
+        .isSubsetOf(matches("(?m)^  (--[a-z-]+)", between(tests, "\nusage() {", "\n}")));
   }
 
   @Test
@@ -136,14 +129,6 @@ final class CliReferencePageTest {
         .containsAll(variables);
   }
 
-  @Test
-  void anOptionCountsOnlyInItsOwnSectionAndByItsFullName() {
-    String page = "\n### stop\n`--node-index I`, `-f`\n### logs\n`--node N`\n";
-
-    assertThat(options(section(page, "stop"))).containsExactly("--node-index", "-f");
-    assertThat(options(section(page, "logs"))).containsExactly("--node");
-  }
-
   private static CommandLine commands() throws ReflectiveOperationException {
     var parserFor =
         Class.forName("io.signalbox.cli.SignalboxCommand")
@@ -153,22 +138,12 @@ final class CliReferencePageTest {
   }
 
   private static Collection<String> optionsInHelp(String name) throws ReflectiveOperationException {
+    return command(name).optionsMap().keySet();
+  }
+
+  private static CommandSpec command(String name) throws ReflectiveOperationException {
     var parsed = commands().parseArgs((name + " --help").split(" ", -1));
-    return parsed.asCommandLineList().getLast().getCommandSpec().optionsMap().keySet();
-  }
-
-  private static void assertHasSection(String page, String name, CommandLine command) {
-    String text = section(page, name) + section(page, "Client options");
-    assertDocumented(name, text, command.getCommandSpec().optionsMap().keySet());
-  }
-
-  private static void assertDocumented(String command, String text, Collection<String> expected) {
-    assertThat(expected).as("The options that %s accepts", command).isNotEmpty();
-    assertThat(options(text)).as("The options of %s in %s", command, PAGE).containsAll(expected);
-  }
-
-  private static List<String> options(String text) {
-    return matches("`(--?[A-Za-z][a-z-]*)[` ]", text);
+    return parsed.asCommandLineList().getLast().getCommandSpec();
   }
 
   private static List<String> shellOptions(String script) {

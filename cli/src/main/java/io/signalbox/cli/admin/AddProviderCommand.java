@@ -22,7 +22,12 @@ import picocli.CommandLine.Parameters;
  * The {@code providers add} command, which stores a provider with its key and tests it. For an
  * existing provider, it changes only what the options name.
  */
-@CommandLine.Command(name = "add", description = "Add or change a provider, and test it.")
+@CommandLine.Command(
+    name = "add",
+    description = {
+      "Add or change a provider, and test it.",
+      "If the test fails, the exit code is 1, but a new provider stays stored."
+    })
 final class AddProviderCommand extends ServerCommand {
   private static final Pattern PRICE =
       Pattern.compile("(.+)=(\\d+(?:\\.\\d+)?)/(\\d+(?:\\.\\d+)?)");
@@ -36,7 +41,7 @@ final class AddProviderCommand extends ServerCommand {
       names = "--kind",
       paramLabel = "KIND",
       description =
-          "The kind of provider. The default is NAME if that is a kind, and otherwise openai.")
+          "The default is NAME if that is a kind, and otherwise openai, which then needs --base-url.")
   private Optional<String> kind = Optional.empty();
 
   @Option(
@@ -48,7 +53,8 @@ final class AddProviderCommand extends ServerCommand {
   @Option(
       names = "--key-env",
       paramLabel = "VARIABLE",
-      description = "The environment variable with the API key, which is stored as a secret.")
+      description =
+          "The environment variable with the API key, which replaces the value of the provider's secret.")
   private Optional<String> keyVariable = Optional.empty();
 
   @Option(
@@ -61,7 +67,7 @@ final class AddProviderCommand extends ServerCommand {
   @Option(
       names = "--price",
       paramLabel = "MODEL=IN/OUT",
-      description = "Dollars per million input and output tokens. This option may be repeated.")
+      description = "Dollars per million input and output tokens. The model * stands for all.")
   private List<String> prices = List.of();
 
   @Override

@@ -57,7 +57,7 @@ public final class AuditCommand extends ServerCommand {
 
   @Option(
       names = "--follow",
-      description = "Print all entries and calls as JSON Lines, and wait for more.")
+      description = "Print all entries and model calls as JSON Lines, and wait for more.")
   private boolean follow;
 
   @Option(

@@ -12,7 +12,12 @@ import picocli.CommandLine;
 import picocli.CommandLine.Parameters;
 
 /** The {@code call} command, which calls a tool under the gateway's policies. */
-@CommandLine.Command(name = "call", description = "Call a tool.")
+@CommandLine.Command(
+    name = "call",
+    description = {
+      "Call a tool.",
+      "If the call waits for an approval, the command prints the approval's ID and returns."
+    })
 public final class CallToolCommand extends ServerCommand {
   @Parameters(index = "0", paramLabel = "TOOL", description = "The tool's name.")
   private String tool = "";

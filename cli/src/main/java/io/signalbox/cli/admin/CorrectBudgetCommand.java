@@ -16,7 +16,10 @@ import picocli.CommandLine.Parameters;
 /** The {@code correct-budget} command, which sets what a budget has counted in this period. */
 @CommandLine.Command(
     name = "correct-budget",
-    description = "Set what a budget has counted in its current period.")
+    description = {
+      "Set what a budget has counted in its current period.",
+      "Give at least one total. The others stay as they are."
+    })
 public final class CorrectBudgetCommand extends ServerCommand {
   @Parameters(paramLabel = "NAME", description = "The budget's name.")
   private String name = "";

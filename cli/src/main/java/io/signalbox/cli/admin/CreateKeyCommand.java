@@ -26,7 +26,13 @@ import picocli.CommandLine.Parameters;
  * The {@code keys create} command. It stores the budget and the role before the key, so that a key
  * never exists without its limits. It changes no existing budget or role.
  */
-@CommandLine.Command(name = "create", description = "Create an API key and print its secret.")
+@CommandLine.Command(
+    name = "create",
+    description = {
+      "Create an API key and print its secret.",
+      "Without --models, --tools or a restricting role, the key gets its team's permissions, and without the safe defaults also the default role.",
+      "See docs/administration/api-keys-and-rbac.md#the-default-role-member."
+    })
 final class CreateKeyCommand extends ServerCommand {
   private static final Pattern TEAM = Pattern.compile("service:([\\w.-]+)(?:/[\\w.-]+)?");
 
@@ -46,16 +52,23 @@ final class CreateKeyCommand extends ServerCommand {
       names = "--tools",
       split = ",",
       paramLabel = "TOOL",
-      description = "The only tools that the key may call, such as 'shop.*'.")
+      description =
+          "The only tools that the key may call, such as 'shop.*'. Without --models, it may then call no model.")
   private List<String> tools = List.of();
 
   @Option(
       names = "--budget",
       paramLabel = "50/month",
-      description = "The dollars that the team's keys may spend together.")
+      description =
+          "The dollars that the team's keys may spend together per day, week, month, quarter, year or in total. Self-hosted models without a price are then refused.")
   private Optional<String> budget = Optional.empty();
 
-  @Option(names = "--roles", split = ",", paramLabel = "ROLE", description = "The key's roles.")
+  @Option(
+      names = "--roles",
+      split = ",",
+      paramLabel = "ROLE",
+      description =
+          "The key's roles, in place of --models and --tools. The role member allows every model and tool.")
   private List<String> roles = List.of();
 
   @Option(

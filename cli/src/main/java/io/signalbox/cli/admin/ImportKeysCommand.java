@@ -28,7 +28,12 @@ import picocli.CommandLine.Parameters;
  * The {@code keys import} command. It creates keys last, so that a key never works without its
  * limits. It can be repeated, because it changes no existing key and never lowers a budget's count.
  */
-@CommandLine.Command(name = "import", description = "Import existing keys by their hashes.")
+@CommandLine.Command(
+    name = "import",
+    description = {
+      "Import existing keys by their hashes.",
+      "It can be repeated, and never brings back a revoked key."
+    })
 public final class ImportKeysCommand extends ServerCommand {
   private static final int MIN_STRONG_LENGTH = 20;
 

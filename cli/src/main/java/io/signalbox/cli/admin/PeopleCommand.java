@@ -180,7 +180,10 @@ public final class PeopleCommand extends ServerCommand {
    */
   @CommandLine.Command(
       name = "erase",
-      description = "List a person's own content, or erase it permanently with --yes.")
+      description = {
+        "List a person's own content, or erase it permanently with --yes.",
+        "After erasing, the exit code is 1 if any content remains."
+      })
   static final class ErasePersonCommand extends ServerCommand {
     @Parameters(paramLabel = "PERSON", description = "A person, such as user:carol.")
     private String person = "";

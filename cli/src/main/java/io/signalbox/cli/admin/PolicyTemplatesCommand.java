@@ -44,7 +44,10 @@ public final class PolicyTemplatesCommand extends ServerCommand {
 
   @CommandLine.Command(
       name = "install",
-      description = "Create the policy, taint rule or guardrail of a template.")
+      description = {
+        "Create the policy, taint rule or guardrail of a template.",
+        "The template employee-assistant needs --agent. So does customer-support for a hosted agent. For an external one, it needs --team or --principal, and --tools or --local-tools."
+      })
   static final class InstallTemplateCommand extends ServerCommand {
     @Parameters(paramLabel = "NAME", description = "The template, such as coding-agents.")
     private String name = "";

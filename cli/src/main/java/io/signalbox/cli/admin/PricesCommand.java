@@ -38,7 +38,11 @@ public final class PricesCommand extends ServerCommand {
 
   @CommandLine.Command(
       name = "import",
-      description = "Import the price list of LiteLLM or of models.dev.")
+      description = {
+        "Import the price list of LiteLLM or of models.dev.",
+        "It stores the prices of every kind, and of each provider that the list has under the same name.",
+        "See docs/reference/prices.md#imported-prices."
+      })
   static final class ImportPricesCommand extends ServerCommand {
     @Parameters(
         paramLabel = "FILE",

@@ -18,7 +18,8 @@ public final class RetentionCommand extends ServerCommand {
   @Parameters(
       arity = "0..1",
       paramLabel = "TIME",
-      description = "Days such as 90d, or forever. Older calls are deleted permanently.")
+      description =
+          "Days such as 90d, an ISO 8601 duration, or forever. Older calls are deleted permanently.")
   private Optional<String> time = Optional.empty();
 
   @Override

@@ -79,7 +79,11 @@ public final class SchedulesCommand extends ServerCommand {
 
   @CommandLine.Command(
       name = "adopt",
-      description = "Let a schedule or a paused workflow run for you, and end its pause.")
+      description = {
+        "Let a schedule or a paused workflow run for you, and end its pause.",
+        "Leads and administrators may adopt.",
+        "See docs/administration/people.md#offboard-a-person."
+      })
   static final class AdoptScheduleCommand extends ServerCommand {
     @Parameters(paramLabel = "[NAMESPACE/]NAME", description = "The workflow.")
     private String workflow = "";

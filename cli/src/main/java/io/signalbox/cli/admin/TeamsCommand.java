@@ -68,7 +68,10 @@ public final class TeamsCommand extends ServerCommand {
 
   @CommandLine.Command(
       name = "set",
-      description = "Create a team, or change the given fields. An empty value clears a field.")
+      description = {
+        "Create a team, or change the given fields. An empty value clears a field.",
+        "A list replaces the stored list."
+      })
   static final class SetTeamCommand extends ServerCommand {
     @Parameters(paramLabel = "NAME", description = "The team's name.")
     private String name = "";
@@ -106,7 +109,8 @@ public final class TeamsCommand extends ServerCommand {
     @Option(
         names = "--budget",
         paramLabel = "2000/month",
-        description = "The dollars that the team may spend.")
+        description =
+            "The dollars that the team may spend per day, week, month, quarter, year or in total.")
     private Optional<String> budget = Optional.empty();
 
     @Option(

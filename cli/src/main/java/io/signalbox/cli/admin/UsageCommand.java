@@ -35,7 +35,7 @@ public final class UsageCommand extends ServerCommand {
 
   @CommandLine.Mixin private CallFilterOptions filters = new CallFilterOptions();
 
-  @Option(names = "--csv", description = "Print CSV for a spreadsheet.")
+  @Option(names = "--csv", description = "Print up to 10,000 rows of CSV.")
   private boolean csv;
 
   @Override

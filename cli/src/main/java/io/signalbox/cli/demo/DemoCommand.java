@@ -32,14 +32,17 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Run the compliance review against simulated GitHub, Jira and Slack services.",
-      "With --repo or --diff, it reviews your own change and prints the findings.",
-      "Otherwise it reviews a sample, kills the server twice, and exits with 1 if a",
-      "side effect was lost or happened twice."
+      "With --repo or --diff, it reviews your own change, prints the findings and lists what it has not reviewed. It needs git, changes nothing in the repository, and exits with 0 for any verdict.",
+      "Otherwise it reviews a sample, kills the server twice, and exits with 1 if a side effect was lost or happened twice.",
+      "See examples/compliance/README.md."
     })
 public final class DemoCommand implements Callable<Integer> {
   /** The mutually exclusive options that supply the decision. */
   static final class DecisionOptions {
-    @Option(names = "--approve", description = "Approve the request without prompting.")
+    @Option(
+        names = "--approve",
+        description =
+            "Approve the request without prompting. Without a terminal, this is the default for the sample.")
     private boolean approve;
 
     @Option(names = "--reject", description = "Reject the request without prompting.")
@@ -72,19 +75,21 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--repo",
       paramLabel = "PATH",
-      description = "Review the last commit of this git repository.")
+      description =
+          "Review the last commit of this git repository. A merge is compared with its first parent.")
   private Optional<Path> repository = Optional.empty();
 
   @Option(
       names = "--range",
       paramLabel = "A..B",
-      description = "Review these commits of the repository, or one commit.")
+      description =
+          "Review one commit, or what a pull request from B into A would contain, including secrets in its earlier commits.")
   private Optional<String> range = Optional.empty();
 
   @Option(
       names = "--diff",
       paramLabel = "FILE",
-      description = "Review this unified diff, or - for standard input.")
+      description = "Review this unified diff of up to 32 MiB, or - for standard input.")
   private Optional<Path> diff = Optional.empty();
 
   @Option(
@@ -96,13 +101,15 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--team",
       paramLabel = "FILE",
-      description = "Use the policies and settings of this team.yaml.")
+      description =
+          "Use the policies and settings of this team.yaml. The repository is named local/changes.")
   private Optional<Path> teamFile = Optional.empty();
 
   @Option(
       names = "--model",
       paramLabel = "PROVIDER/MODEL",
-      description = "Let this model read the masked change, such as ollama/qwen3.")
+      description =
+          "Let this model read the masked change, such as ollama/qwen3. Otherwise no model gets your code. For a local server with OpenAI's API, set OPENAI_BASE_URL and pass openai/MODEL.")
   private Optional<String> model = Optional.empty();
 
   @Option(names = "--exit-code", description = "Exit with 3 if an officer must decide your change.")

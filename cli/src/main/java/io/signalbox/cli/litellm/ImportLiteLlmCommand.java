@@ -31,7 +31,10 @@ import picocli.CommandLine.Parameters;
 @CommandLine.Command(
     name = "import-litellm",
     mixinStandardHelpOptions = true,
-    description = "Convert a LiteLLM configuration to resource files, and list what is left out.")
+    description = {
+      "Convert a LiteLLM configuration to resource files, and list what is left out.",
+      "See docs/guides/move-from-litellm.md."
+    })
 public final class ImportLiteLlmCommand implements Callable<Integer> {
   private static final String REPORT = "NOT-IMPORTED.md";
 

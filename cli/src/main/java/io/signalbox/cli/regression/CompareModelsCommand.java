@@ -25,7 +25,10 @@ import picocli.CommandLine.Parameters;
 /** The {@code compare-models} command, which tries another model on a thread's requests. */
 @CommandLine.Command(
     name = "compare-models",
-    description = "Send a thread's requests to another model, and compare its tool calls.")
+    description = {
+      "Send a thread's requests to another model, and compare its tool calls.",
+      "No tool is executed. The exit code is 0 if the comparison completed and the model answered, whether or not it agreed."
+    })
 public final class CompareModelsCommand extends ServerCommand {
   private static final int CALLS_WIDTH = 400;
   private static final int MAX_TEXTS = 5;
@@ -39,7 +42,10 @@ public final class CompareModelsCommand extends ServerCommand {
   @Option(names = "--budget", paramLabel = "DOLLARS", description = "The most that it may cost.")
   private Optional<BigDecimal> budget = Optional.empty();
 
-  @Option(names = "--max-turns", paramLabel = "N", description = "The default is 200.")
+  @Option(
+      names = "--max-turns",
+      paramLabel = "N",
+      description = "The most requests to send (default 200, at most 1,000).")
   private Optional<Integer> maxTurns = Optional.empty();
 
   @Override

@@ -111,7 +111,11 @@ public final class DraftsCommand {
 
   @CommandLine.Command(name = "save", description = "Save a definition without making it live.")
   static final class SaveDraftCommand extends DraftSubcommand {
-    @Parameters(index = "2", paramLabel = "FILE", description = "A YAML or JSON file, or -.")
+    @Parameters(
+        index = "2",
+        paramLabel = "FILE",
+        description =
+            "A YAML or JSON file, with or without `kind` and `spec`, or - for standard input.")
     private String file = "";
 
     @Override
@@ -134,7 +138,9 @@ public final class DraftsCommand {
     }
   }
 
-  @CommandLine.Command(name = "show", description = "Show how a draft differs from what is live.")
+  @CommandLine.Command(
+      name = "show",
+      description = "Show how a draft differs from what is live, and whether it can be published.")
   static final class ShowDraftCommand extends DraftSubcommand {
     @Override
     protected int execute(GatewayClient client) throws CliException {
@@ -169,7 +175,9 @@ public final class DraftsCommand {
     }
   }
 
-  @CommandLine.Command(name = "require", description = "Require a suite for every change.")
+  @CommandLine.Command(
+      name = "require",
+      description = {"Require a suite for every change.", "It needs an administrator's key."})
   static final class RequireSuiteCommand extends DraftSubcommand {
     @Parameters(index = "2", arity = "0..1", paramLabel = "SUITE", description = "The suite.")
     private Optional<String> suite = Optional.empty();

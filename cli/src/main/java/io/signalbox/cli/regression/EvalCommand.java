@@ -37,14 +37,19 @@ import picocli.CommandLine.Parameters;
 @CommandLine.Command(
     name = "eval",
     showEndOfOptionsDelimiterInUsageHelp = true,
-    description = "Run the cases of a suite against a command, or the draft of an agent or crew.")
+    description = {
+      "Run the cases of a suite against a command, or the draft of an agent or crew.",
+      "A command runs once for each trial, as in `suites replay`. Without a command, --agent or --crew, the recorded calls are sent again, which tests the checks and the policies.",
+      "The exit code is 0 if the evaluation passed, 4 if only undecided texts keep it from passing, and otherwise 1."
+    })
 public final class EvalCommand extends ServerCommand {
   private static final int MAX_RESUMES = 5;
 
   @Parameters(
       index = "0",
       paramLabel = "SUITE|FOLDER",
-      description = "A suite on the gateway, or the folder of an exported suite.")
+      description =
+          "A suite on the gateway, or a folder if it has a slash or holds suite.json. A folder is imported as the suite NAME-files-HASH, which stays on the gateway.")
   private String source = "";
 
   @Parameters(
@@ -73,13 +78,22 @@ public final class EvalCommand extends ServerCommand {
   @Option(names = "--case", paramLabel = "NAME", description = "Run only this case. Repeatable.")
   private List<String> cases = List.of();
 
-  @Option(names = "--repeats", paramLabel = "N", description = "Trials for each case (default 1).")
+  @Option(
+      names = "--repeats",
+      paramLabel = "N",
+      description = "Trials for each case (default 1, at most 100).")
   private int repeats = 1;
 
-  @Option(names = "--parallel", paramLabel = "N", description = "Trials at once (default 4).")
+  @Option(
+      names = "--parallel",
+      paramLabel = "N",
+      description = "Trials at once (default 4, at most 32).")
   private int parallelism = 4;
 
-  @Option(names = "--budget", paramLabel = "DOLLARS", description = "The limit for all trials.")
+  @Option(
+      names = "--budget",
+      paramLabel = "DOLLARS",
+      description = "The limit for all trials and judges.")
   private Optional<BigDecimal> budget = Optional.empty();
 
   @Option(
@@ -88,7 +102,11 @@ public final class EvalCommand extends ServerCommand {
       description = "The share of trials that must pass, such as 0.9 (default 1).")
   private Optional<BigDecimal> minPassRate = Optional.empty();
 
-  @Option(names = "--junit", paramLabel = "FILE", description = "Write a report in JUnit XML.")
+  @Option(
+      names = "--junit",
+      paramLabel = "FILE",
+      description =
+          "Write a report in JUnit XML. It includes a failed command's last lines, with any secret in them.")
   private Optional<Path> junit = Optional.empty();
 
   private final TerminalWriter err = TerminalWriter.standardError();

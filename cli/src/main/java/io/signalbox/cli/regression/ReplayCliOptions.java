@@ -12,7 +12,8 @@ final class ReplayCliOptions {
   @Option(
       names = "--model",
       paramLabel = "MODEL",
-      description = "live, recorded, or another model as PROVIDER/MODEL.")
+      description =
+          "live, recorded, or another model as PROVIDER/MODEL. The default is live, but recorded if a command evaluates a folder.")
   private Optional<String> model = Optional.empty();
 
   @Option(

@@ -25,7 +25,13 @@ import picocli.CommandLine.Parameters;
 @CommandLine.Command(
     name = "replay",
     showEndOfOptionsDelimiterInUsageHelp = true,
-    description = "Run an agent against a recorded job, and compare its effects.")
+    description = {
+      "Run an agent against a recorded job, and compare its effects.",
+      "The command runs without a shell, and is not sandboxed.",
+      "See docs/reference/cli.md#environment-of-a-replay.",
+      "The exit code is 1 unless the command exited with 0, made a call and tried to change nothing outside the job. With `--text review`, the verdict then decides it.",
+      "See docs/guides/replay.md#read-the-verdict."
+    })
 public final class ReplayCommand extends ServerCommand {
   private static final int IDLE_MARGIN_SECONDS = 300;
 
@@ -44,7 +50,11 @@ public final class ReplayCommand extends ServerCommand {
   @Option(names = "--thread", description = "JOB is a thread.")
   private boolean isThread;
 
-  @Option(names = "--suite", paramLabel = "SUITE", description = "JOB is a case of this suite.")
+  @Option(
+      names = "--suite",
+      paramLabel = "SUITE",
+      description =
+          "JOB is a case of this suite. Its input and stand-ins apply, but not its checks.")
   private Optional<String> suite = Optional.empty();
 
   @Option(names = "--name", paramLabel = "NAME", description = "The name of the replay job.")
@@ -53,7 +63,8 @@ public final class ReplayCommand extends ServerCommand {
   @Option(
       names = "--task",
       paramLabel = "TEXT",
-      description = "The task for the agent. The default is the recorded one.")
+      description =
+          "The task for the agent. The default is the job's task, or else its first user message.")
   private Optional<String> task = Optional.empty();
 
   @Option(
@@ -71,7 +82,7 @@ public final class ReplayCommand extends ServerCommand {
   @Option(
       names = "--judge",
       paramLabel = "MODEL",
-      description = "The model or route that decides the texts. It implies --text review.")
+      description = "The model or route that decides the texts. It implies `--text review`.")
   private Optional<String> judge = Optional.empty();
 
   @Option(

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 /** The {@code review} command, which decides the texts of a replay and prints its verdict. */
 @CommandLine.Command(
     name = "review",
-    description = "Decide the texts that differ in a replay, and show its verdict.")
+    description = "Decide the texts that differ in a replay, and exit with its verdict.")
 public final class ReviewCommand extends ServerCommand {
   @Parameters(index = "0", paramLabel = "RUN", description = "The replay's run.")
   private String run = "";

@@ -192,7 +192,13 @@ public final class SuitesCommand extends ServerCommand {
   }
 
   /** The {@code suites export} command, which writes all files of a suite or none. */
-  @CommandLine.Command(name = "export", description = "Write a suite to a folder, with pseudonyms.")
+  @CommandLine.Command(
+      name = "export",
+      description = {
+        "Write a suite to a folder, with pseudonyms.",
+        "The files of cases that are gone are removed.",
+        "See docs/reference/replays.md#exported-files."
+      })
   static final class ExportSuiteCommand extends ServerCommand {
     private static final int VALUE_WIDTH = 60;
 
@@ -467,7 +473,8 @@ public final class SuitesCommand extends ServerCommand {
     @Option(
         names = "--judge",
         paramLabel = "MODEL",
-        description = "The model or route that decides such texts, or '' for none.")
+        description =
+            "The model or route that decides such texts, or '' for none. A judge implies a review.")
     private Optional<String> judge = Optional.empty();
 
     @Option(

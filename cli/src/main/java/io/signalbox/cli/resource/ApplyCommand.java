@@ -24,7 +24,11 @@ import picocli.CommandLine.Option;
 /** The {@code apply} command, which has all files validated and then writes what differs. */
 @CommandLine.Command(
     name = "apply",
-    description = "Validate resource files, and then make the gateway match them.")
+    description = {
+      "Validate resource files, and then make the gateway match them.",
+      "If a file has an error, nothing changes.",
+      "See docs/guides/configuration-in-git.md."
+    })
 public final class ApplyCommand extends ResourceFilesCommand {
   private static final String UNCHANGED = " Nothing was changed.";
 

@@ -21,7 +21,11 @@ public final class DeleteResourceCommand extends ServerCommand {
   @Parameters(index = "0", paramLabel = "KIND", description = "The kind, such as agent.")
   private String word = "";
 
-  @Parameters(index = "1", paramLabel = "NAME", description = "The name that `list` shows.")
+  @Parameters(
+      index = "1",
+      paramLabel = "NAME",
+      description =
+          "The name that `list` shows. NAMESPACE/NAME deletes all versions of a workflow.")
   private String name = "";
 
   @Option(names = "--force", description = "Delete the resource even if others use it.")

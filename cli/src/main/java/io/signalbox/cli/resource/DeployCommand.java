@@ -21,7 +21,10 @@ import picocli.CommandLine.Parameters;
  */
 @CommandLine.Command(
     name = "deploy",
-    description = "Deploy workflows and other resources from YAML or JSON files.")
+    description = {
+      "Deploy workflows and other resources from YAML or JSON files.",
+      "It also takes plain definitions with a name and responses of the API, and infers their kind. If a file is rejected, the others are still deployed and the exit code is 1."
+    })
 public final class DeployCommand extends ServerCommand {
   @Parameters(
       arity = "1..*",

@@ -14,9 +14,13 @@ import picocli.CommandLine.Option;
 @CommandLine.Command(
     name = "diff",
     exitCodeOnExecutionException = 2,
-    description = "Compare resource files with the gateway. Exits with 1 if they differ.")
+    description =
+        "Compare resource files with the gateway. Exits with 1 if they differ, and with 2 for an error.")
 public final class DiffCommand extends ResourceFilesCommand {
-  @Option(names = "--ignore-extra", description = "Ignore resources that only the gateway has.")
+  @Option(
+      names = "--ignore-extra",
+      description =
+          "Ignore resources that only the gateway has. With a folder, they are otherwise a difference.")
   private boolean ignoreExtra;
 
   @Override

@@ -18,7 +18,10 @@ import picocli.CommandLine.Parameters;
 /** The {@code export} command, which writes a gateway's configuration to a folder. */
 @CommandLine.Command(
     name = "export",
-    description = "Write the configuration to a folder, as one YAML file for each resource.")
+    description = {
+      "Write the configuration to a folder, as one YAML file for each resource.",
+      "The files of resources that no longer exist are removed."
+    })
 public final class ExportCommand extends ServerCommand {
   @Parameters(index = "0", paramLabel = "DIR", description = "The folder. It is created if needed.")
   private Path folder = Path.of(".");

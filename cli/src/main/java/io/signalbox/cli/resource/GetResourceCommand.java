@@ -12,12 +12,15 @@ import picocli.CommandLine;
 import picocli.CommandLine.Parameters;
 
 /** The {@code get} command, which prints one resource as a file that {@code apply} accepts. */
-@CommandLine.Command(name = "get", description = "Print one resource as YAML.")
+@CommandLine.Command(name = "get", description = "Print one resource as YAML that `apply` accepts.")
 public final class GetResourceCommand extends ServerCommand {
   @Parameters(index = "0", paramLabel = "KIND", description = "The kind, such as agent.")
   private String kind = "";
 
-  @Parameters(index = "1", paramLabel = "NAME", description = "The name that `list` shows.")
+  @Parameters(
+      index = "1",
+      paramLabel = "NAME",
+      description = "The name that `list` shows. A workflow's is NAMESPACE/NAME[@VERSION].")
   private String name = "";
 
   @Override

@@ -37,13 +37,15 @@ final class GitHubAppSetup {
   @Option(
       names = "--public-url",
       paramLabel = "URL",
-      description = "The address at which GitHub reaches the gateway.")
+      description =
+          "The address at which GitHub reaches the gateway. The default is the gateway's public-url, or its own address if GitHub is on this machine.")
   private Optional<String> publicUrl = Optional.empty();
 
   @Option(
       names = "--port",
       paramLabel = "N",
-      description = "The local port of the page that leads to GitHub.")
+      description =
+          "The local port of the page that leads to GitHub, for forwarding over SSH. The default is any free port.")
   private int port;
 
   @Option(
@@ -56,7 +58,7 @@ final class GitHubAppSetup {
   @Option(
       names = "--timeout",
       paramLabel = "PT1H",
-      description = "How long to wait for each step in the browser.")
+      description = "How long to wait for each step in the browser (default PT1H).")
   private Duration timeout = Duration.ofHours(1);
 
   /** Returns whether the gateway has its own credentials and webhook, and so needs no App. */

@@ -23,7 +23,8 @@ final class OfficerSetup {
   @Option(
       names = "--officer",
       paramLabel = "NAME",
-      description = "The person who decides on risky changes, such as carol or carol@example.com.")
+      description =
+          "The person who gets the role compliance-officer, such as carol or carol@example.com.")
   private Optional<String> name = Optional.empty();
 
   @Option(

@@ -27,7 +27,10 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "setup-review",
-    description = "Set up the compliance review of GitHub pull requests.")
+    description = {
+      "Set up the compliance review of GitHub pull requests.",
+      "It needs an administrator's key, asks for what the options leave open, and does only the missing steps. The exit code is 1 if a step, an access check or a review has failed."
+    })
 public final class SetupReviewCommand extends ServerCommand {
   @Mixin private GitHubAppSetup github = new GitHubAppSetup();
   @Mixin private OfficerSetup officer = new OfficerSetup();
@@ -37,7 +40,7 @@ public final class SetupReviewCommand extends ServerCommand {
   @Option(
       names = "--repo",
       paramLabel = "OWNER/NAME",
-      description = "Check and review only this repository now. Repeatable.")
+      description = "Check and review only this repository now, instead of all that have the App.")
   private List<String> chosen = List.of();
 
   @Option(
