@@ -849,6 +849,7 @@ paths:
         if the run had ended or was compensating at that point, or if its history does not match `workflowVersion`. It also
         returns 409 if the workflow has an approval and the fork replaces `context`, or replaces `input` after the first task. The
         input must fit the input schema, and the caller also needs `run:start`.
+        A fork copies at most 5,000 journal rows. If the first task is still in progress, it restarts with the new `input`.
       tags: [runs]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -2481,6 +2482,7 @@ paths:
       description: >-
         Creates a session that shares this session's history up to and including the message with the key `through`. If `through`
         is omitted, the whole history is shared.
+        The fork is erased separately.
       tags: [agents]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
       requestBody: {required: true, content: {application/json: {schema: {type: object, required: [session], properties: {session: {$ref: "#/components/schemas/Name"}, through: {type: string}}}}}}
@@ -5249,9 +5251,9 @@ components:
       properties:
         warnings: {$ref: "#/components/schemas/WorkflowWarnings", readOnly: true}
         name: {type: string}
-        kind: {type: string, description: "One of `GET /v1/provider-kinds`. Use `openai` for any server with OpenAI's API."}
-        baseUrl: {type: string, description: "The address of the API, such as `http://127.0.0.1:8000/v1`. The default is that of the kind."}
-        apiKeySecret: {type: string, description: "The secret that holds the key, as `NAME` or `NAME.FIELD`."}
+        kind: {type: string, description: "One of `GET /v1/provider-kinds`. Use `openai` for any server with OpenAI's API, and `azure` also for Claude in Microsoft Foundry."}
+        baseUrl: {type: string, description: "The address of the API, without a login or a query. The default is that of the kind, or follows from the region or location. `azure` has none."}
+        apiKeySecret: {type: string, description: "The secret that holds the key, as `NAME` or `NAME.FIELD`. No key is inherited from the gateway's settings or environment."}
         authentication: {$ref: "#/components/schemas/SharedAuthentication"}
         tls: {$ref: "#/components/schemas/SecretReference"}
         region: {type: string, description: "The AWS region of the kind `bedrock`. The default is `us-east-1`."}
@@ -5266,13 +5268,13 @@ components:
         apiVersion: {type: string, description: "The API version of the kind `azure`, which is `v1` or a date."}
         entra:
           type: object
-          description: "An application in Microsoft Entra ID, for the kind `azure`. `clientSecret` is the name of a secret."
+          description: "An application in Microsoft Entra ID, for the kind `azure`. `clientSecret` is the name of a secret. A sovereign cloud also needs `authority` and `scope`. The secret's origins, if it has any, must include the authority and `baseUrl`."
           properties: {tenant: {type: string}, clientId: {type: string}, clientSecret: {type: string}, authority: {type: string}, scope: {type: string}}
-        identity: {type: string, enum: [cloud, caller], description: "With `cloud`, the provider uses the gateway's own cloud identity, if the operator allows the tenant to do so. With `caller`, it uses each caller's own key or subscription."}
-        models: {type: object, description: "The model behind each ARN or deployment, for its price and its abilities.", additionalProperties: {type: string}}
-        modelInfo: {type: object, description: "The fields that `GET /v1/model/info` shows for each model, such as `mode` and `supports_vision`.", additionalProperties: {type: object, additionalProperties: true}}
+        identity: {type: string, enum: [cloud, caller], description: "With `cloud`, the provider uses the gateway's cloud identity if the operator allows it, and `entra` may choose a `tenant` and a `clientId`. With `caller`, it uses each caller's own key or subscription. See docs/guides/cloud-identities.md."}
+        models: {type: object, description: "The model behind each of up to 1,000 ARNs or deployments, for its price and its abilities.", additionalProperties: {type: string}}
+        modelInfo: {type: object, description: "The fields that `GET /v1/model/info` shows for each model, such as `mode` and `supports_vision`. They do not affect calls.", additionalProperties: {type: object, additionalProperties: true}}
         apis: {type: array, description: The APIs that the server speaks. The default is those of the kind., items: {type: string, enum: [chat, responses, anthropic, gemini, bedrock, ollama]}}
-        prices: {type: object, description: "The prices by the provider's name for a model, or by `*` for all its models.", additionalProperties: {$ref: "#/components/schemas/ProviderPrice"}}
+        prices: {type: object, description: "Dollars per million tokens, by model or by `*` for all. Other models have the kind's list prices. A model with its own price, which may be 0, is offered even if the provider does not list it. The keys are those of docs/reference/prices.md#your-own-prices in camel case.", additionalProperties: {$ref: "#/components/schemas/ProviderPrice"}}
         digest: {type: string}
         source: {type: string, enum: [api, file], description: "`file` stands for the gateway's settings and environment."}
         shadowed: {type: boolean, description: "True if it is stored but unused, because the gateway's settings define the same name."}
@@ -5352,33 +5354,35 @@ components:
         description: {type: string}
         models:
           type: array
+          description: "The models. A model whose budget is exhausted is skipped."
           minItems: 1
           maxItems: 64
           items:
             type: object
             required: [model]
             properties:
-              model: {type: string, description: "The model, as `PROVIDER/MODEL`. If the route's name has a `*`, the text that it matched replaces a `*` in the model."}
+              model: {type: string, description: "`PROVIDER/MODEL`. If the route's name is a pattern, the matched text replaces a `*` in `MODEL`."}
               order: {type: integer, minimum: 0, description: "Models with a lower order are tried first. The default is the position in the list, or 0 if `weight` is set."}
               weight: {type: integer, minimum: 1, description: The share of threads among models with the same order.}
               when:
                 type: object
+                description: "Conditions that must all hold. Tokens are estimated at four bytes each, and `callers` has principal patterns."
                 properties: {minInputTokens: {type: integer}, maxInputTokens: {type: integer}, tools: {type: boolean}, images: {type: boolean}, callers: {type: array, items: {type: string}}}
-              maxOutputTokens: {type: integer, minimum: 1}
+              maxOutputTokens: {type: integer, minimum: 1, description: "The output limit for this model."}
               maxInFlight: {type: integer, minimum: 1, description: The maximum number of concurrent calls per node.}
-              parameters: {type: object, additionalProperties: true, description: "The options of requests that do not set them, under their names in the Chat Completions API. Other fields reach the provider as they are."}
-              headers: {type: object, additionalProperties: {type: string}, description: The headers that the provider gets in addition.}
-              secretHeaders: {type: object, additionalProperties: {type: string}, description: "Further headers, each with the name of the secret that holds its value."}
-        retries: {type: integer, minimum: 0, maximum: 5, description: The number of additional passes through the list of models. The default is 1.}
-        content: {enum: [keep, metadata], description: "With `metadata`, calls through the route are stored without their prompts and responses. The default is `keep`."}
-        onOutage: {enum: [wait, continue], description: "With `continue`, calls through the route go on while the database is unavailable. By default, the tenant's choice applies."}
-        timeout: {type: string, format: duration, description: "The deadline of each attempt without a stream, and the default of `firstToken` and `betweenTokens`."}
-        firstToken: {type: string, format: duration}
-        betweenTokens: {type: string, format: duration}
-        circuit: {type: object, properties: {failures: {type: integer, minimum: 0}, resetAfter: {type: string, format: duration}}}
-        cache: {type: string, format: duration, description: How long the response to an identical request is cached.}
+              parameters: {type: object, additionalProperties: true, description: "Up to 32 options for requests that do not set them, under their names in the Chat Completions API. Other fields reach the provider as they are."}
+              headers: {type: object, additionalProperties: {type: string}, description: "Up to 32 further headers for the provider."}
+              secretHeaders: {type: object, additionalProperties: {type: string}, description: "Up to 32 further headers, each with the name of a secret as its value."}
+        retries: {type: integer, minimum: 0, maximum: 5, description: "Extra rounds over the models that failed with 408, 429 or 5xx. The default is 1."}
+        content: {enum: [keep, metadata], description: "With `metadata`, calls are stored without their prompts and responses. The default is `keep`."}
+        onOutage: {enum: [wait, continue], description: "Whether calls go on while the database is unavailable. The default is the tenant's choice."}
+        timeout: {type: string, format: duration, description: "The deadline of each attempt without a stream, by default the provider's. A late attempt fails with 504, and the next model is asked."}
+        firstToken: {type: string, format: duration, description: "The longest wait for the first token. The default is `timeout`. See docs/reference/routes.md#failures."}
+        betweenTokens: {type: string, format: duration, description: "The longest wait between two tokens, with the same default. A whole call is limited to 90 minutes."}
+        circuit: {type: object, properties: {failures: {type: integer, minimum: 0}, resetAfter: {type: string, format: duration}}, description: "After `failures` (default 5), each node skips a model for `resetAfter` (default PT30S) and for its `Retry-After`, and then sends one trial call."}
+        cache: {type: string, format: duration, description: "How long, up to one day, a node repeats its reply to an identical request of the same caller and end user, at no cost. `Cache-Control: no-cache` asks for a new reply, and `no-store` also keeps it out of the cache."}
         live: {type: boolean, description: Whether to stream tokens while a fallback to another model is still possible. The default is true.}
-        alias: {type: string, description: "The name that clients see and may use, for a text that cannot be a route's name, such as one with spaces."}
+        alias: {type: string, description: "The name that clients see and may use, for a text that cannot be a route's name, such as one with spaces. Permissions and budgets use the route's name."}
         cacheMarkers: {type: boolean, description: Whether a conversation without cache markers gets them when it is translated for Claude. The default is true.}
         version: {type: string}
         digest: {type: string}
@@ -5871,7 +5875,7 @@ components:
         warnings: {$ref: "#/components/schemas/WorkflowWarnings", readOnly: true}
         name: {type: string}
         description: {type: string}
-        mode: {enum: [enforce, shadow]}
+        mode: {enum: [enforce, shadow], description: "The default is `enforce`."}
         team: {type: string, description: "The team that owns the policy, which must be named `team-TEAM--NAME`. It then only denies or asks, and only for that team's calls. A lead need not send it."}
         version: {type: string}
         facts:
@@ -5891,16 +5895,16 @@ components:
       type: object
       required: [effect]
       properties:
-        id: {type: string}
+        id: {type: string, description: "The name in `policy:POLICY/RULE`. The defaults are `rule-1`, `rule-2` and so on."}
         effect: {enum: [deny, allow, ask]}
-        tools: {type: array, items: {type: string}, description: "Patterns of the names of gateway tools. A rule needs `tools`, `localTools` or both."}
+        tools: {type: array, items: {type: string}, description: "Patterns of gateway tools, or of a workflow's HTTP calls and processes. A rule needs `tools`, `localTools` or both."}
         localTools: {type: array, items: {type: string}, description: "Patterns of the names of tools that clients execute themselves, such as `Bash`. Case is ignored."}
         approval: {$ref: "#/components/schemas/ApprovalPolicy", description: "The terms of the requests of an `ask` rule. That of a local tool expires after 24 hours by default."}
         binds: {type: array, maxItems: 20, items: {type: string}, description: "The values, such as `facts.order.dollars`, whose change voids the approval of an `ask` rule. By default, all that the condition reads do."}
-        when: {type: string, description: "A CEL condition over `principal`, `agent`, `run`, `tool`, `arguments`, `shell`, `edit`, `usage`, `time` and `facts`."}
-        approvers: {type: array, items: {type: string}}
-        reason: {type: string}
-        tell: {type: string, description: "A reason that end users may hear if the rule denies a call or its approval is not given. It reaches the model even under a browser token."}
+        when: {type: string, description: "A CEL condition. Without it, the rule always applies. See docs/reference/conditions.md."}
+        approvers: {type: array, items: {type: string}, description: "For `ask`, a list of `role:NAME` or `user:ID`."}
+        reason: {type: string, description: "The explanation for the caller or approver."}
+        tell: {type: string, description: "A reason that end users may hear with a denial, a rejection or an expiry. It reaches the model even under a browser token, and is left out if the condition could not be evaluated."}
     StoredPolicy:
       description: A policy as the gateway returns it. Every rule has `tools`, which may be empty.
       allOf:
@@ -5988,7 +5992,7 @@ components:
         firstBroken: {type: object, properties: {id: {type: string}, row: {type: integer}, why: {type: string}}}
     ToolTaint:
       type: object
-      description: "The taint tracking settings of a tool: how far its results are trusted and what its arguments control. See docs/administration/prompt-injection.md."
+      description: "What a tool's arguments control, and how far its results are trusted, by default not at all. See docs/administration/prompt-injection.md."
       properties:
         results: {enum: [untrusted, trusted], description: Whether the results may determine the target of a side effect. The default is `untrusted`.}
         trusted: {type: boolean, description: Responses have this flag in place of `results`. A request may have either.}
@@ -6457,10 +6461,11 @@ components:
       properties: {items: {type: array, items: {$ref: "#/components/schemas/Action"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     ActionDeclaration:
       type: object
+      description: "The effect that a call has. See docs/guides/actions.md."
       additionalProperties: false
       properties:
-        identity: {type: array, maxItems: 8, description: The arguments that identify the effect. A second call with the same values needs approval., items: {type: string, format: json-pointer}}
-        amount: {type: string, format: json-pointer, description: The argument that `history.sum` adds up.}
+        identity: {type: array, maxItems: 8, description: "JSON pointers to the arguments that identify the effect. A second call with the same values needs approval.", items: {type: string, format: json-pointer}}
+        amount: {type: string, format: json-pointer, description: "A JSON pointer to the argument that `history.sum` adds up."}
         unit: {type: string, description: "The amount's unit, such as `USD`, or a JSON pointer to it. Each unit has its own sum."}
         name: {type: string, description: Tools with the same name here share their identities. The default is the tool's name.}
     ApprovalStatus: {enum: [open, approved, rejected, expired, withdrawn]}
@@ -6577,22 +6582,23 @@ components:
         team: {type: string, description: "The team that owns the channel, which must be named `team-TEAM--NAME`. Decisions through it answer only that team's own policies and tools. A lead need not send it."}
         people:
           type: array
-          description: The recipients and the principals that they decide as. Teams and webhook channels can have at most one.
+          description: "The recipients, who decide with their `roles`, and as members or leads of the teams that list them by name. Teams and webhook channels have at most one."
           items:
             type: object
             required: [principal]
             properties:
-              address: {type: string, description: A Slack user ID or an email address.}
+              address: {type: string, description: "A Slack user ID or an email address. Other Slack users' clicks do not count."}
               principal: {type: string, description: "A principal in the form `user:ID`."}
               roles: {type: array, items: {type: string}}
         config:
           type: object
           description: >-
             The settings for the channel's kind. `slack` takes `channel`, `token`, and optionally `team` and `baseUrl`. `teams`
-            takes `url`. `email` takes `host`, `from`, and optionally `port`, `security` (`starttls`, `tls` or `none`), `username`
-            and either `password` or `oauth` (`tokenUrl`, `clientId`, `clientSecret`, and optionally `scope` and `refreshToken`).
-            `webhook` takes `url` and `secret`. The values of `token`, `password`, `clientSecret`, `refreshToken`, `secret` and the
-            Teams `url` are names of secrets. With `showUserRequest: true`, any kind quotes the user's request.
+            takes the `url` of a Workflows webhook. `email` takes `host`, `from`, and optionally `port`, `security` (`starttls`,
+            `tls` or `none`), `username` and either `password` or `oauth` (`tokenUrl`, `clientId`, `clientSecret`, and optionally
+            `scope` and `refreshToken`). `webhook` takes `url`, `secret`, and optionally `authentication` and `tls`. The values of
+            `token`, `password`, `clientSecret`, `refreshToken`, `secret` and the Teams `url` are names of secrets. With
+            `showUserRequest: true`, any kind quotes the user's request in its messages and behind their links.
     Channel: {allOf: [{$ref: "#/components/schemas/ChannelDefinition"}, {$ref: "#/components/schemas/Stamp"}]}
     ChannelPage:
       type: object
@@ -6683,7 +6689,7 @@ components:
     ApprovalPolicy:
       type: object
       additionalProperties: false
-      description: The terms of the requests that a tool or a rule makes.
+      description: "The terms of the approval requests. See docs/reference/approvals.md#terms."
       properties:
         quorum: {type: integer, minimum: 1, maximum: 100, default: 1}
         reasonRequired: {type: boolean, default: false}
@@ -6703,19 +6709,19 @@ components:
       required: [kind, description, risk, config]
       properties:
         ownership: {$ref: "#/components/schemas/Ownership"}
-        kind: {enum: [http, sql, a2a], description: The tool's type. Built-in tools have the kind `builtin`.}
-        description: {type: string, minLength: 1}
+        kind: {enum: [http, sql, a2a], description: "The tool's type."}
+        description: {type: string, minLength: 1, description: "The text that models and people read."}
         parameters: {type: object, description: The JSON Schema of the arguments.}
         result: {type: object, description: The JSON Schema of the result.}
         risk: {enum: [read, write, destructive]}
-        onUnknownOutcome: {enum: [idempotent, probe, ask, fail], description: How a call with an unknown outcome is handled. The default is `idempotent` for read-only tools and `ask` for others. `probe` is available for built-in tools and for `http` tools with a `probe` in their `config`.}
+        onUnknownOutcome: {enum: [idempotent, probe, ask, fail], description: "The default is `idempotent` for read-only tools and `ask` for others. Only built-in tools and `http` tools with a `probe` can use `probe`."}
         timeout: {type: string, format: duration, default: PT30S, description: The timeout of one call. The maximum is PT1H.}
         approvers: {type: array, items: {type: string}, description: "Approvers as `role:NAME` or `user:ID`. If any are listed, every call requires approval."}
         approval: {$ref: "#/components/schemas/ApprovalPolicy"}
         confirm: {type: boolean, description: "Whether the end user must confirm each call in a chat, before any approval."}
         failsWhen: {type: string, description: "A jq condition on the result, such as `.ok == false`. If it is true, the call has failed without an effect."}
         action: {$ref: "#/components/schemas/ActionDeclaration"}
-        config: {type: object, description: "The settings for the tool's kind. `http` takes `url`, and optionally `method`, `headers`, `query`, `body`, `output` and `idempotencyHeader`. With `onUnknownOutcome: probe`, it also takes a `probe` whose `url` contains `{idempotencyKey}`. That URL must return 2xx if the call took effect and 404 if it did not. `sql` takes `datasource`, `query`, and optionally `rowLimit`."}
+        config: {type: object, description: "The settings for the tool's kind. `sql` takes `datasource`, `query`, and optionally `rowLimit`. `http` takes `url`, and optionally `method`, the templates `headers`, `query` and `body`, `output` as in an HTTP task, `credential` (a secret or a configured credential), `authentication`, `tls` and `idempotencyHeader`, which is `Idempotency-Key` for a write. `body: arguments` sends all arguments. With `onUnknownOutcome: probe`, `probe.url` contains `{idempotencyKey}`, and must return 2xx if the call took effect and 404 if it did not."}
         taint: {$ref: "#/components/schemas/ToolTaint"}
         connector: {type: string, pattern: "^[A-Za-z0-9._-]{1,128}$", description: "The connector that executes the calls inside a private network. If omitted, the gateway executes them."}
     OpenApiServiceSettings:
@@ -6724,13 +6730,13 @@ components:
         ownership: {$ref: "#/components/schemas/Ownership"}
         name: {type: string}
         description: {type: string}
-        document: {type: [string, object], description: "An OpenAPI 2.0, 3.0 or 3.1 document, as JSON or YAML text or as an object."}
+        document: {type: [string, object], description: "An OpenAPI 2.0, 3.0 or 3.1 document of up to 16 MiB and 5,000 operations, as text or as an object. The default is the pinned document."}
         url: {type: string, description: The address from which the document is downloaded under the egress rules. It excludes `document`.}
-        documentDigest: {type: string, description: The digest that the document at `url` must have. A preview returns it.}
+        documentDigest: {type: string, description: "The digest that the document at `url` must have, or the response is 409. A preview returns it, and the default is the pinned digest."}
         baseUrl: {type: string, description: "The address to which paths are appended. The default is the stored one, or else the document's first server."}
-        operations: {type: array, maxItems: 500, items: {type: string}, description: The ids of the operations that become tools.}
-        secret: {type: string, description: The name of the secret that authenticates the calls.}
-        scheme: {enum: [bearer, basic, header, query], description: How the secret is sent. The default is each operation's security scheme.}
+        operations: {type: array, maxItems: 500, items: {type: string}, description: "The ids of the operations that become tools. A service needs at least one."}
+        secret: {type: string, description: "The secret that authenticates the calls. It holds a token or key, which is never refreshed. For `basic`, it holds `USER:PASSWORD`, or a JSON object with `username` and `password`."}
+        scheme: {enum: [bearer, basic, header, query], description: "How the secret is sent. The default is each operation's security scheme. OAuth 2 and OpenID Connect count as `bearer`."}
         keyName: {type: string, description: The header or query parameter for the schemes `header` and `query`.}
         authentication:
           type: object
@@ -6743,7 +6749,7 @@ components:
             oauth2: {$ref: "#/components/schemas/SecretReference"}
             oidc: {$ref: "#/components/schemas/SecretReference"}
         tls: {$ref: "#/components/schemas/SecretReference"}
-        prefix: {type: string, description: The prefix of the tools' names. The default is the service's name followed by a dot.}
+        prefix: {type: string, description: "The prefix of the tools' names. The default is `NAME.`."}
         timeout: {type: string, format: duration, description: The timeout of one call. The default is PT30S.}
         tools:
           type: object
@@ -6817,19 +6823,19 @@ components:
         description: {type: string}
         transport: {enum: [http, stdio]}
         url: {type: string, description: The Streamable HTTP endpoint.}
-        headers: {type: object, additionalProperties: {type: string}}
-        authentication: {type: object, additionalProperties: true, properties: {user: {$ref: "#/components/schemas/UserAuthentication"}}, description: "Either `{user: {method}}` for each caller's own account, or `{SCHEME: {use: SECRET}}`, where the scheme is `basic`, `bearer`, `digest`, `oauth2` or `oidc`. The secret is a JSON object with the fields that the scheme needs. Inline credentials are rejected."}
+        headers: {type: object, additionalProperties: {type: string}, description: "Further headers for the server."}
+        authentication: {type: object, additionalProperties: true, properties: {user: {$ref: "#/components/schemas/UserAuthentication"}}, description: "`{user: {method}}` for each caller's own account, or one shared scheme. `digest` works without `auth-int`. See docs/reference/upstream-authentication.md."}
         tls: {$ref: "#/components/schemas/SecretReference"}
         command: {type: string, description: The command that starts the server. The operator must enable the `stdio` transport.}
-        args: {type: array, items: {type: string}}
-        env: {type: object, additionalProperties: {type: string}}
-        secrets: {type: object, additionalProperties: {type: string}, description: Maps header or environment variable names to the names of the secrets that supply their values.}
-        prefix: {type: string, description: The prefix for the names of the server's tools and prompts. The default is the server's name followed by a dot.}
+        args: {type: array, items: {type: string}, description: "The command's arguments."}
+        env: {type: object, additionalProperties: {type: string}, description: "The command's environment."}
+        secrets: {type: object, additionalProperties: {type: string}, description: "Maps headers or environment variables to the names of secrets. A literal credential is rejected."}
+        prefix: {type: string, description: "The prefix of the names of tools and prompts. The default is `NAME.`."}
         timeout: {type: string, description: "How long a call may go without a result or progress. The default is PT60S. With progress, a call may take ten times as long, but at most one hour."}
-        risk: {enum: [read, write, destructive]}
-        waitWhileDown: {type: string, description: "How long a call waits while the service is down, as an ISO 8601 duration of at most `P1D`."}
-        trustAnnotations: {type: boolean, description: Whether to trust the server's own risk annotations.}
-        session: {type: string, enum: [caller, run, shared], description: Which calls share a session at the server. The default is `caller`.}
+        risk: {enum: [read, write, destructive], description: "The risk of the tools. The default is `write`."}
+        waitWhileDown: {type: string, description: "How long a call waits while the server is down, at most P1D."}
+        trustAnnotations: {type: boolean, description: "Whether the server's own hints determine each tool's risk."}
+        session: {type: string, enum: [caller, run, shared], description: "Which calls share a session at the server. The default is `caller`. See docs/reference/protocols.md#sessions-at-a-server."}
         tools:
           type: object
           description: Overrides for individual tools, keyed by the server's tool names.
@@ -6868,10 +6874,10 @@ components:
       type: object
       required: [type, secret]
       properties:
-        type: {enum: [github, slack, standard, svix, stripe, jira, linear, gitlab, bearer, custom], description: The preset of the sender's signature scheme and payload format.}
-        scheme: {$ref: "#/components/schemas/HookScheme"}
-        secret: {type: string, description: The name of the signing secret. A team's hook needs a secret of that team.}
-        teams: {type: array, maxItems: 50, items: {type: string}, description: "The teams that get its events while teams are separated. The default is all teams, or the team that owns the hook."}
+        type: {enum: [github, slack, standard, svix, stripe, jira, linear, gitlab, bearer, custom], description: "The sender, which selects a preset of the scheme. Slack's Socket Mode needs a hook in the settings."}
+        scheme: {$ref: "#/components/schemas/HookScheme", description: "The fields that differ from the preset. `slack` takes none, and `github` only `uniqueSignature`."}
+        secret: {type: string, description: "The name of the signing secret. A team's hook needs a secret of that team. If it is missing or unusable, deliveries get 503, and the hook's `notice` gives the reason. A public key (`whpk_`) is refused."}
+        teams: {type: array, maxItems: 50, items: {type: string}, description: "The teams that get its events while teams are separated. The default is all teams, or the team that owns the hook. The administrators' workflows get every event."}
     Hook:
       type: object
       required: [name, type, teams]
@@ -6881,7 +6887,7 @@ components:
         scheme: {$ref: "#/components/schemas/HookScheme"}
         lastRefusal:
           type: object
-          description: The last delivery that the hook refused within 30 days.
+          description: "The last delivery that the hook refused within 30 days. Other nodes show it after a second. It omits requests that are refused for their size or for overload."
           required: [at, code, detail]
           properties: {at: {type: string, format: date-time}, code: {type: string}, detail: {type: string}}
         secret: {type: string, description: The name of a stored hook's secret.}
@@ -6898,20 +6904,20 @@ components:
       type: object
       description: "The fields that differ from the type's preset. A template names places of a delivery, such as `{X-Id}`, `{Signature:t}` or `{/data/id}`."
       properties:
-        header: {type: string, description: The header with the signature.}
+        header: {type: string, description: "The header with the signature, which `custom` requires."}
         prefix: {type: string, description: The text before each signature.}
         separator: {type: string, description: The text between several signatures.}
-        signed: {type: string, description: "The template of the signed text, with `{body}`. If it is empty, the header holds the secret itself."}
-        algorithm: {enum: [sha256, sha1, sha512]}
-        encoding: {enum: [hex, base64]}
-        key: {enum: [text, whsec]}
-        id: {type: string, description: The template of the delivery's ID.}
-        type: {type: string, description: The template of the event's type.}
-        time: {type: string, description: The template of the time of signing.}
-        timeFormat: {enum: [seconds, milliseconds, rfc3339]}
-        tolerance: {type: string, description: The greatest age of a delivery as an ISO 8601 duration.}
-        uniqueSignature: {type: boolean, description: "Equal signed texts are one delivery, whatever their IDs are."}
-        status: {type: integer, minimum: 200, maximum: 202, description: The status for an accepted delivery.}
+        signed: {type: string, description: "The template of the signed text, by default `{body}`. If it is empty, the header holds the secret itself."}
+        algorithm: {enum: [sha256, sha1, sha512], description: "The default is `sha256`."}
+        encoding: {enum: [hex, base64], description: "The default is `hex`."}
+        key: {enum: [text, whsec], description: "The default is `text`. With `whsec`, the key is the decoded Base64 text after `whsec_`."}
+        id: {type: string, description: "The template of the delivery's ID. A `custom` hook refuses a delivery that lacks it."}
+        type: {type: string, description: "The template of the event's type, by default `{/type}`."}
+        time: {type: string, description: "The template of the time of signing, which must itself be signed."}
+        timeFormat: {enum: [seconds, milliseconds, rfc3339], description: "The default is `seconds`."}
+        tolerance: {type: string, description: "How far that time may be from now: PT5M by default, and PT8H for Linear. Raise it, up to P7D, if the sender's retries keep their first time."}
+        uniqueSignature: {type: boolean, description: "A delivery that repeats an earlier signed text is not published. It is on for `custom`. Turn it off if the sender can send two events with one body."}
+        status: {type: integer, minimum: 200, maximum: 202, description: "The status for an accepted delivery: 202 by default, and 200 for Linear."}
     HookPage:
       type: object
       required: [items]
@@ -6945,7 +6951,7 @@ components:
       required: [tools]
       properties:
         description: {type: string}
-        tools: {type: array, minItems: 1, maxItems: 500, items: {type: string}, description: "Names such as `crm.lookup` or `agent.support`, in which `*` stands for any text."}
+        tools: {type: array, minItems: 1, maxItems: 500, items: {type: string}, description: "Names such as `crm.lookup`, `agent.NAME` or `workflow.NAMESPACE.NAME`. `*` matches any text. `SERVER.read-resource` and `SERVER.get-prompt` add a server's resources and prompts."}
         search: {type: boolean, description: Whether clients get `find_tools` and `call_tool` instead of the list.}
     Toolset:
       allOf: [{$ref: "#/components/schemas/Stamp"}, {$ref: "#/components/schemas/ToolsetDefinition"}]
@@ -7287,20 +7293,20 @@ components:
       type: object
       properties:
         description: {type: string}
-        namespaces: {type: array, maxItems: 100, description: Namespace patterns. An empty list matches all namespaces., items: {type: string}}
+        namespaces: {type: array, maxItems: 100, description: "Patterns of namespaces, with `*`. An empty list matches everything, also in `agents` and `tools`.", items: {type: string}}
         agents: {type: array, maxItems: 100, items: {type: string}}
         tools: {type: array, maxItems: 100, items: {type: string}}
         onSteered: {type: string, enum: [ask, confirm, block, allow, ignore]}
         ruleOfTwo: {type: string, enum: [ask, confirm, block, allow]}
         external: {type: boolean, description: "Whether findings are enforced for agents that run outside the gateway. Otherwise they are only recorded."}
-        localTools: {type: array, maxItems: 100, items: {type: string}, description: "Patterns of tools that clients execute themselves. If omitted, `tools` is matched against their names. A rule with only `localTools` is stored with `tools: [':none']`."}
+        localTools: {type: array, maxItems: 100, items: {type: string}, description: "Patterns of tools that clients execute themselves, in any case. If omitted, `tools` is matched against their names. A rule with only `localTools` is stored with `tools: [':none']`."}
         risk: {type: string, enum: [read, write, destructive], description: "The risk of the `localTools`, in place of the inferred one."}
-        taint: {$ref: "#/components/schemas/ToolTaint"}
+        taint: {$ref: "#/components/schemas/ToolTaint", description: "The declaration of the `localTools`. See docs/reference/taint.md#trusted-content."}
         plan: {$ref: "#/components/schemas/TaintPlan"}
-        ownLists: {type: boolean, description: "Whether text after a colon and an empty line in a user's message counts as that user's own, instead of as pasted."}
-        routineCommands: {type: array, maxItems: 500, items: {type: string}, description: "Shell commands that are never steered, such as `./scripts/check *`."}
+        ownLists: {type: boolean, description: "Whether text after a colon and an empty line counts as the user's own. Leave it off where users paste mail. It applies to all messages of the rule's `agents`, and with `external` to requests that offer only the rule's tools. The rule cannot have `namespaces`."}
+        routineCommands: {type: array, maxItems: 500, items: {type: string}, description: "Shell commands that are never steered, such as `./scripts/check *`. They apply to the whole tenant, so the rule cannot have `namespaces` or `agents`."}
         approval: {$ref: "#/components/schemas/ApprovalPolicy"}
-        approvers: {type: array, items: {type: string}}
+        approvers: {type: array, items: {type: string}, description: "The approvers for `ask`, such as `role:treasurer`."}
     TaintRule:
       allOf: [{$ref: "#/components/schemas/Stamp"}]
       required: [description, namespaces, agents, tools, approvers]
@@ -7328,20 +7334,20 @@ components:
       type: object
       required: [checks]
       properties:
-        teams: {type: array, items: {type: string}, description: "Patterns of teams. The guardrail applies to their members and services, whichever team pays."}
+        teams: {type: array, items: {type: string}, description: "Patterns of teams. The guardrail applies to their members and services, whichever team pays. With `teams` or `principals`, it skips embeddings for memory."}
         principals: {type: array, items: {type: string}, description: "Patterns of principals, such as `user:carol`. They match the caller, the owner of a run and the principal for which a call is made."}
-        namespaces: {type: array, items: {type: string}, description: "Workflow namespace patterns, in which `*` is a wildcard. An empty list matches all namespaces. `agents` and `tools` work in the same way."}
-        agents: {type: array, items: {type: string}}
-        tools: {type: array, items: {type: string}}
-        models: {type: array, items: {type: string}, description: "Patterns of models and routes. The guardrail applies to a model call or an agent if any model that may answer matches."}
-        checks: {type: array, minItems: 1, maxItems: 50, items: {$ref: "#/components/schemas/GuardrailCheck"}}
-        onBlock: {enum: [refuse, notice], default: refuse, description: "With `notice`, a blocked part of a model request is replaced by a notice, and the request goes on."}
+        namespaces: {type: array, items: {type: string}, description: "Patterns of workflow namespaces, in which `*` matches any text. An empty list matches everything, here and in the other patterns."}
+        agents: {type: array, items: {type: string}, description: "Patterns of agents."}
+        tools: {type: array, items: {type: string}, description: "Patterns of tools, including local tools."}
+        models: {type: array, items: {type: string}, description: "Patterns of models and routes. The guardrail applies to a model call or an agent if any model that may answer matches, including fallbacks. It does not apply to the tool calls of a workflow or at an MCP endpoint."}
+        checks: {type: array, minItems: 1, maxItems: 50, items: {$ref: "#/components/schemas/GuardrailCheck"}, description: "A list of `{detector, on, action}` with the detector's own options. See docs/reference/guardrails.md."}
+        onBlock: {enum: [refuse, notice], default: refuse, description: "With `refuse`, a model request with blocked `input` gets 403. With `notice`, a notice replaces the blocked part, and the request goes on."}
         approval: {$ref: "#/components/schemas/ApprovalPolicy"}
         reveal:
           type: object
           description: >-
-            The tools that receive the original values instead of pseudonyms, and the kinds of value that they receive. If `kinds`
-            is empty, all kinds are revealed. With `replies`, an external agent's replies get back the values that it has sent.
+            The `tools` that receive real values instead of pseudonyms, and the `kinds` of value that they receive, by default all.
+            With `replies`, an external agent's replies get back the values that it has sent.
           properties: {tools: {type: array, items: {type: string}}, kinds: {type: array, items: {type: string}}, replies: {type: boolean}}
         approvers: {type: array, items: {type: string}, description: "The approvers for the `ask` action, as `role:NAME` or `user:ID`."}
         onError: {enum: [block, ask, flag, allow], default: block, description: The action to take when a detector is unavailable.}
@@ -7472,41 +7478,41 @@ components:
       required: [model]
       properties:
         ownership: {$ref: "#/components/schemas/Ownership"}
-        role: {type: string}
-        goal: {type: string}
-        instructions: {type: string}
+        role: {type: string, description: "The agent's role in the system prompt."}
+        goal: {type: string, description: "Its goal in the system prompt."}
+        instructions: {type: string, description: "The rest of the system prompt. Here and in `role` and `goal`, `{{data.PATH}}` inserts a value from the message's `data`."}
         model: {type: string, pattern: "^[a-z0-9-]+/.+$", examples: [openai/gpt-5-mini, anthropic/claude-sonnet-4-5, ollama/llama3.2, scripted/demo]}
-        tools: {type: array, items: {type: string}}
+        tools: {type: array, items: {type: string}, description: "The tools that the agent may request. `*` matches any text."}
         owner: {type: string, description: "The principal responsible for the agent, such as `user:ada`. A tool can exclude the owner from approving the agent's calls."}
-        outputSchema: {type: object}
+        outputSchema: {type: object, description: "The JSON Schema of the reply's `data`."}
         limits:
           type: object
           additionalProperties: false
           properties:
-            modelCalls: {type: integer, minimum: 1, maximum: 1000, default: 12}
-            maxOutputTokens: {type: integer, minimum: 1, maximum: 1000000, default: 4096}
-            hops: {type: integer}
-            tokens: {type: integer}
-            money: {type: number, description: An amount in US dollars.}
-            repairs: {type: integer}
+            modelCalls: {type: integer, minimum: 1, maximum: 1000, default: 12, description: "Model calls per message."}
+            maxOutputTokens: {type: integer, minimum: 1, maximum: 1000000, default: 4096, description: "Output tokens per model call, including reasoning."}
+            hops: {type: integer, description: "The length of a chain of messages between agents. The default is 8."}
+            tokens: {type: integer, description: "Tokens per message after which the model is not called again, not even for a last reply."}
+            money: {type: number, description: "The same limit in US dollars."}
+            repairs: {type: integer, description: "Attempts to correct a reply that does not match `outputSchema`. The default is 1."}
         script: {description: The replies of the `scripted` provider.}
-        fallbacks: {type: array, items: {type: string}}
-        handoffs: {type: array, items: {type: string}}
-        messages: {type: array, items: {type: string}}
-        topics: {type: array, items: {type: string}}
-        memory: {type: array, items: {type: string}}
-        record: {type: string}
+        fallbacks: {type: array, items: {type: string}, description: "Models to try in order after the previous one has failed all its retries."}
+        handoffs: {type: array, items: {type: string}, description: "The agents to which it may hand off."}
+        messages: {type: array, items: {type: string}, description: "Patterns of the agents that it may message."}
+        topics: {type: array, items: {type: string}, description: "The topics that it follows."}
+        memory: {type: array, items: {type: string}, description: "The scopes in which it may search and add memories. See docs/guides/memory.md."}
+        record: {type: string, description: "The scope in which its messages and replies are stored."}
         recall: {type: integer, minimum: 1, maximum: 20, description: The number of memories that are searched for and shown with each message. It needs `memory` or `knowledge`.}
-        knowledge: {type: array, items: {type: string}}
-        guardrails: {type: array, items: {type: string}}
+        knowledge: {type: array, items: {type: string}, description: "The knowledge bases that it may search."}
+        guardrails: {type: array, items: {type: string}, description: "Guardrails that apply in addition to those that name this agent."}
         window:
           type: object
           description: The part of a session that the model sees.
           properties:
             tokens: {type: integer, minimum: 2000, maximum: 1000000, description: "The estimated size of the prompt above which the history is compacted, 100,000 by default."}
-            exchanges: {type: integer, minimum: 1, maximum: 1000}
+            exchanges: {type: integer, minimum: 1, maximum: 1000, description: "The number of turns that are shown in full, 1,000 by default."}
             summarise: {type: boolean, description: Whether the model summarises old turns. It does by default unless `exchanges` is set.}
-            pin: {type: boolean}
+            pin: {type: boolean, description: "Lets the agent pin up to 50 facts that always stay in the prompt."}
         messageSessions: {type: object, additionalProperties: {type: string}, description: "For each agent in `messages`, the name of the session that gets the messages, or `fresh` for a new one each time."}
         backgroundMessages: {type: boolean, description: "Whether each of the agent's one-way messages gets a run of its own, for which the reply does not wait."}
         handoffFilter:
@@ -7514,12 +7520,12 @@ components:
           description: The part of the conversation that the agent's handoffs carry.
           additionalProperties: false
           properties:
-            tools: {type: boolean, description: "Whether tool calls and results are included, which they are by default."}
-            turns: {type: integer, minimum: 0, maximum: 1000, description: The number of newest earlier turns. All are included by default.}
-        whenBusy: {enum: [queue, interrupt, reject]}
-        planning: {type: boolean}
-        stream: {type: boolean}
-        stopLoops: {type: boolean}
+            tools: {type: boolean, description: "Whether tool calls and results are included, which they are by default. Replies and summaries may still repeat them."}
+            turns: {type: integer, minimum: 0, maximum: 1000, description: "The number of newest earlier turns, by default all. If it is set, the summary is left out too."}
+        whenBusy: {enum: [queue, interrupt, reject], description: "What happens to a message while another is in progress or waits. The default is `queue`."}
+        planning: {type: boolean, description: "Makes one model call for a plan first."}
+        stream: {type: boolean, description: "Emits `words` and `thoughts` events, and the text of `agent:NAME`, as they arrive, unless a guardrail checks replies."}
+        stopLoops: {type: boolean, description: "Refuses a repeated call with `nothing-new` if no new result has arrived since. A write is made once. A read may be made twice, and goes on while its results differ. It is on in crews and for messages between agents, and overrules the crew's field. Set `false` for a write that is meant to repeat, such as `next_page`."}
         clientTools: {$ref: "#/components/schemas/ClientTools"}
         browser: {$ref: "#/components/schemas/BrowserAccess"}
         modelOptions:
@@ -7528,10 +7534,10 @@ components:
           additionalProperties: false
           properties:
             reasoningEffort: {enum: [none, minimal, low, medium, high, xhigh, max]}
-            reasoningTokens: {type: integer, minimum: 0, maximum: 1000000}
+            reasoningTokens: {type: integer, minimum: 0, maximum: 1000000, description: "A budget for reasoning. A provider that takes only an effort gets the nearest one."}
             temperature: {type: number, minimum: 0, maximum: 2}
             topP: {type: number, minimum: 0, maximum: 1}
-            promptCaching: {type: boolean, default: true}
+            promptCaching: {type: boolean, default: true, description: "Asks Anthropic and Bedrock to cache the prompt. Writing to the cache costs extra, so turn it off for an agent that makes one call per session."}
             separateReasoning: {type: boolean, default: true, description: Whether a leading `<think>` block is treated as reasoning and left out of the reply.}
     Agent: {allOf: [{$ref: "#/components/schemas/AgentDefinition"}, {$ref: "#/components/schemas/Stamp"}]}
     Suite:
@@ -7886,18 +7892,18 @@ components:
         ownership: {$ref: "#/components/schemas/Ownership"}
         description: {type: string}
         process: {enum: [sequential, parallel, graph, hierarchical, orchestrator, round-robin, selector, swarm, debate]}
-        members: {type: array, items: {oneOf: [{type: string}, {$ref: "#/components/schemas/CrewMember"}]}}
+        members: {type: array, items: {oneOf: [{type: string}, {$ref: "#/components/schemas/CrewMember"}]}, description: "Each is an agent's name, `{agent}`, `{crew}` or `{person}`, with an optional `description`."}
         tasks: {type: array, items: {$ref: "#/components/schemas/CrewTask"}}
         manager: {type: string}
         selector: {type: object, properties: {agent: {type: string}, expression: {type: string}}}
-        rounds: {type: integer}
+        rounds: {type: integer, description: "The rounds of a debate. The default is 2."}
         vote: {type: object, properties: {by: {enum: [majority, weighted, judge]}, options: {type: array, items: {type: string}}, judge: {type: string}}}
         stayWithMember: {type: boolean, description: "Whether the next message of a swarm's chat goes to the member that answered last, and the members keep their tool results."}
         messages: {type: boolean, description: Whether the crew's agents may send messages to each other.}
-        until: {$ref: "#/components/schemas/CrewEnd"}
-        maxTurns: {type: integer}
-        onLimit: {enum: [complete, fault], description: "What the run does if the crew is stopped before it has finished. With `complete`, the default, its result has `stopped`. With `fault`, a retry continues it."}
-        stopLoops: {type: boolean}
+        until: {$ref: "#/components/schemas/CrewEnd", description: "The condition that ends the crew."}
+        maxTurns: {type: integer, description: "The most turns, up to 4,000."}
+        onLimit: {enum: [complete, fault], description: "What the run does if the crew is stopped before it has finished. The default is `complete`. See docs/reference/resources.md#stopped-crews."}
+        stopLoops: {type: boolean, description: "With `false`, a `round-robin`, `selector` or `swarm` crew does not end as `stalled` if its members repeat themselves, and no process refuses repeated calls."}
         browser: {$ref: "#/components/schemas/BrowserAccess"}
     AgUiRunInput:
       type: object
@@ -7951,9 +7957,9 @@ components:
         required: [name]
         additionalProperties: false
         properties:
-          name: {type: string, pattern: "^[A-Za-z_][A-Za-z0-9_-]{0,63}$"}
+          name: {type: string, pattern: "^[A-Za-z_][A-Za-z0-9_-]{0,63}$", description: "Up to 64 letters, digits, `_` and `-`. The name of a gateway tool gets 422."}
           description: {type: string}
-          parameters: {type: object, description: The JSON Schema of the arguments.}
+          parameters: {type: object, description: "The JSON Schema of the arguments, of the type `object`."}
     WaitAnswer:
       type: object
       description: An answer has exactly one of `confirmed`, `result` and `error`, and at most 64 KiB of JSON.
@@ -7965,7 +7971,7 @@ components:
         onBehalfOf: {$ref: "#/components/schemas/EndUser"}
     BrowserAccess:
       type: object
-      description: The rules for requests with a browser token.
+      description: "The `origins` that may use a browser token, and the tools whose `results` its holder sees. See docs/reference/chat.md#browser-tokens."
       additionalProperties: false
       properties:
         origins: {type: array, maxItems: 100, items: {type: string}, description: "The exact origins of the pages that may use a token, such as https://shop.example."}
@@ -7989,16 +7995,17 @@ components:
       properties:
         name: {type: string}
         member: {type: string}
-        description: {type: string}
-        expected: {type: string}
-        output: {type: object}
-        context: {type: array, items: {type: string}}
-        after: {type: array, items: {type: string}}
-        if: {type: string}
-        back: {type: object, required: [to, when], properties: {to: {type: string}, when: {type: string}}}
+        description: {type: string, description: "The instruction. Here and in `expected`, `{{data.PATH}}` inserts a value from the run's `data`, or stays as it is if there is none."}
+        expected: {type: string, description: "The expected result in words."}
+        output: {type: object, description: "The result's JSON Schema."}
+        context: {type: array, items: {type: string}, description: "The earlier tasks whose results the agent sees. In a sequence, the default is all of them."}
+        after: {type: array, items: {type: string}, description: "The tasks that must come first. The task is skipped if none of them was done."}
+        if: {type: string, description: "A condition for the task."}
+        back: {type: object, required: [to, when], properties: {to: {type: string}, when: {type: string}}, description: "A loop back to an earlier task."}
         accept: {$ref: "#/components/schemas/CrewCheck"}
     CrewCheck:
       type: object
+      description: "Checks of a result: any of `expression` (over `{message, data}`), `tool` (receives `data`, returns `{accepted, why}`), `agent` and `person`. A rejected result goes back with the reason, and its files are left out of the crew's result. After a task's `attempts` (default 3), the run faults with 422."
       properties:
         expression: {type: string}
         tool: {type: string}
@@ -8009,14 +8016,14 @@ components:
     CrewEnd:
       type: object
       properties:
-        messages: {type: integer}
-        text: {type: string}
-        tokens: {type: integer}
-        time: {type: string}
-        handoff: {type: string}
-        budget: {type: number, description: An amount in US dollars.}
-        expression: {type: string}
-        finish: {$ref: "#/components/schemas/CrewCheck"}
+        messages: {type: integer, description: "Met after this many messages."}
+        text: {type: string, description: "Met when a member says this word, but not in a negation, a question or a statement about the future."}
+        tokens: {type: integer, description: "Met after this many tokens."}
+        time: {type: string, description: "Met after this duration."}
+        handoff: {type: string, description: "Met after a handoff to this name, in `round-robin`, `selector` and `swarm`."}
+        budget: {type: number, description: "Met after this many US dollars."}
+        expression: {type: string, description: "Met while the expression is true."}
+        finish: {$ref: "#/components/schemas/CrewCheck", description: "Met after a call of the tool `turn.finish` that matches `schema` and passes the checks, which work as in `accept`."}
         any: {type: array, items: {$ref: "#/components/schemas/CrewEnd"}}
         all: {type: array, items: {$ref: "#/components/schemas/CrewEnd"}}
         not: {$ref: "#/components/schemas/CrewEnd"}
@@ -8045,7 +8052,7 @@ components:
       properties:
         position: {type: integer}
         at: {type: string, format: date-time}
-        key: {type: string}
+        key: {type: string, description: "A reply's key is that of the `tool.returned` event in the run's history that has its usage."}
         kind: {enum: [say, reply, handoff, ask, tell, answer]}
         by: {type: string}
         to: {type: string}
@@ -8059,14 +8066,14 @@ components:
       required: [text]
       properties:
         text: {type: string, maxLength: 16000}
-        by: {type: string}
+        by: {type: string, description: "The author."}
         at: {type: string, format: date-time}
-        trust: {enum: [trusted, untrusted]}
-        episode: {type: string}
-        about: {type: string}
-        importance: {type: number, minimum: 0, maximum: 1}
-        supersedes: {type: integer}
-        keep: {type: string, description: "How long to keep the memory, as an ISO 8601 duration."}
+        trust: {enum: [trusted, untrusted], description: "The default is `untrusted`, and such a hit cannot steer an action without approval. Only an API client can set `trusted`."}
+        episode: {type: string, description: "The group, such as a chat, that the memory belongs to."}
+        about: {type: string, description: "A subject. Different texts about the same subject appear in each other's `contradicts`. No other contradictions are detected."}
+        importance: {type: number, minimum: 0, maximum: 1, description: "A weight."}
+        supersedes: {type: integer, description: "The ID of a memory that this one corrects. An untrusted memory cannot supersede a trusted one, and is recorded as contradicting it."}
+        keep: {type: string, description: "The duration after which the memory is deleted. In runs, use `keepDays`."}
     Memory:
       type: object
       required: [scope, id, text, by, at, trust, importance, source, contradicts]
@@ -8155,20 +8162,22 @@ components:
         name: {type: string}
         scope:
           description: >-
-            The calls that count towards the budget. Omit it or use `tenant` for all calls. Otherwise, use a string such as
-            `agent:NAME`, or an object whose entries must all match. `*` counts each value separately, and `key:user:*` or
-            `person:*` each person. `endUser` needs a `team` or a `key`. A `tag` is `NAME=VALUE`, or a name alone. A scope that no call can
-            match is refused.
+            The calls that count, by default all of the tenant. It is `KIND:VALUE`, or an object whose entries must all match. The
+            kinds are `team`, `person`, `key`, `model`, `tool`, `agent`, `namespace`, `run`, `tag` (`NAME=VALUE`, or a name alone),
+            and `endUser` with a `team` or a `key`. `*` counts each value separately, and `key:user:*` each person. Write values in
+            full, as in `key:service:support`. A scope that no call can match is refused: one with a route, a partial pattern, or
+            `tool` beside `model` or `tag`.
           oneOf: [{type: string}, {type: object, additionalProperties: false, properties: {namespace: {type: string}, team: {type: string}, key: {type: string}, agent: {type: string}, tool: {type: string}, model: {type: string}, run: {type: string}, person: {type: string}, tag: {type: string}, endUser: {type: string}}}]
         limits:
           type: object
+          description: "The totals per period."
           additionalProperties: false
           properties:
             calls: {type: integer, minimum: 0}
             tokens: {type: integer, minimum: 0}
             money: {type: number, minimum: 0, description: The maximum cost in US dollars.}
             time: {type: string, format: duration, description: The maximum total duration of calls.}
-        period: {type: string, format: duration, description: "The interval after which usage is reset. Weeks, months and years, such as `P1M`, are those of the calendar. If omitted, usage is never reset."}
+        period: {type: string, format: duration, description: "The interval, of up to ten years, after which usage is reset. By default, it never is. P1D, P1W, P1M, P3M and P1Y follow the calendar, and a week begins on Monday. Other periods, such as P30D, count from the start of 1970."}
         timeZone: {type: string, description: "The time zone in which a period of whole days, weeks, months or years begins, such as `Europe/Berlin`. The default is UTC."}
         warn:
           type: object
@@ -8181,8 +8190,8 @@ components:
             leads: {type: array, readOnly: true, items: {type: string}, description: The leads whom the budget of a team warns.}
         unpriced: {enum: [report, estimate, refuse], description: "How a money budget treats calls of models without a price. `report`, the default, allows them. `estimate` allows only those whose price is estimated, and `refuse` allows none."}
         unpricedModels: {type: array, readOnly: true, items: {type: string}, description: The models without a price that were called in the current period. Their cost in `usage` is estimated or missing.}
-        rate: {type: object, required: [calls], description: "A request with `tokens` may leave out `calls`, which is then 1000000.", additionalProperties: false, properties: {calls: {type: integer, minimum: 1}, tokens: {type: integer, minimum: 1, description: "The tokens per interval, without those that are read from a cache. It needs `per`."}, per: {type: string, format: duration, default: PT1S}, burst: {type: integer, minimum: 1}}}
-        concurrency: {type: integer, minimum: 1}
+        rate: {type: object, required: [calls], description: "The `calls` per interval. A request with `tokens` may leave them out, and they are then 1000000.", additionalProperties: false, properties: {calls: {type: integer, minimum: 1}, tokens: {type: integer, minimum: 1, description: "The tokens per interval, without those that are read from a cache. It needs a `per` of at least a second."}, per: {type: string, format: duration, default: PT1S, description: "The interval."}, burst: {type: integer, minimum: 1, description: "The calls allowed at once after an idle period. The default is `calls`."}}}
+        concurrency: {type: integer, minimum: 1, description: "The maximum number of calls in flight."}
         onLimit: {enum: [fail, wait], default: fail, description: Whether a run fails or waits at the limit. Direct tool calls always fail with 429.}
         source: {enum: [team], readOnly: true, description: Present if a team defines the budget.}
         allowances: {type: object, readOnly: true, additionalProperties: {type: [number, "null"]}, description: "The dollars that replace `limits.money` for single people. Null means that their allowance has another period."}
@@ -8284,7 +8293,7 @@ components:
       properties: {use: {type: string}}
     SharedAuthentication:
       type: object
-      description: One scheme, whose secret is a JSON object with the fields that the scheme needs.
+      description: "One scheme and its secret. See docs/reference/upstream-authentication.md."
       properties:
         basic: {$ref: "#/components/schemas/SecretReference"}
         bearer: {$ref: "#/components/schemas/SecretReference"}
