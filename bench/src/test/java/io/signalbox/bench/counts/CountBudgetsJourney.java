@@ -132,7 +132,7 @@ class CountBudgetsJourney {
   void theTextThatIsAnalysedForAHostedAgentsSecondOrder() throws Exception {
     long plain = analysedForHostedOrder(1);
     try (var _ = AgentScript.protect(admins)) {
-      checkAnalysed(plain, 43_000, analysedForHostedOrder(2), 49_000);
+      checkAnalysed(plain, 40_000, analysedForHostedOrder(2), 46_000);
     }
   }
 
@@ -140,7 +140,7 @@ class CountBudgetsJourney {
   void theTextThatIsAnalysedForAnExternalAgentsSecondOrder() throws Exception {
     long plain = analysedForExternalOrder(3);
     try (var _ = AdvisedProtection.ofSupport(admins, List.of())) {
-      checkAnalysed(plain, 41_000, analysedForExternalOrder(4), 47_000);
+      checkAnalysed(plain, 39_000, analysedForExternalOrder(4), 45_000);
     }
   }
 
