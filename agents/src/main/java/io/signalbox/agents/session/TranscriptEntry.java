@@ -1,12 +1,11 @@
 package io.signalbox.agents.session;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
-import io.signalbox.protocol.Json;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.blob.StorageJson;
 import java.io.UncheckedIOException;
@@ -20,17 +19,18 @@ import java.util.Optional;
  * @param thoughts the metadata's long reasoning, which all entries of one reply share
  */
 record TranscriptEntry(
-    Instant at, String role, String content, Optional<String> tool, String metadataJson, Optional<String> thoughts) {
+    Instant at,
+    String role,
+    String content,
+    Optional<String> tool,
+    String metadataJson,
+    Optional<String> thoughts) {
   private static final String THOUGHTS = "thoughts";
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static TranscriptEntry of(SessionView.Entry it) {
     JsonNode metadata = it.metadata();
-    // A blob's reference is a text too, but of a class of its own.
-    Optional<String> thoughts =
-        Optional.of(metadata.path(THOUGHTS))
-            .filter(value -> value.getClass() == TextNode.class)
-            .map(JsonNode::textValue);
+    Optional<String> thoughts = Optional.ofNullable(metadata.path(THOUGHTS).textValue());
     if (thoughts.isPresent()) {
       metadata = Json.object().<ObjectNode>setAll((ObjectNode) metadata).putNull(THOUGHTS);
     }

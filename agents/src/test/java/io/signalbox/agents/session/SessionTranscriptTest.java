@@ -1,7 +1,5 @@
 package io.signalbox.agents.session;
 
-import io.signalbox.protocol.agent.SessionView;
-import io.signalbox.protocol.Json;
 import static io.signalbox.agents.session.SessionFixtures.NOW;
 import static io.signalbox.agents.session.SessionFixtures.agent;
 import static io.signalbox.agents.session.SessionFixtures.call;
@@ -12,7 +10,9 @@ import static io.signalbox.agents.session.SessionFixtures.text;
 import static io.signalbox.agents.session.SessionFixtures.wants;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionView;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

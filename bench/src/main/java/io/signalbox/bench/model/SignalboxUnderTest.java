@@ -107,7 +107,10 @@ record SignalboxUnderTest(
   String jvmOptions() throws IOException {
     String command = Files.readString(Path.of("/proc", Long.toString(server.pid()), "cmdline"));
     return Stream.of(command.split("\0"))
-        .filter(it -> it.matches("-Xm.*|-XX:\\+Use.*GC|-XX:(AOTCache|TieredStopAtLevel|ErgoHeap.*|MaxGC.*)=.*"))
+        .filter(
+            it ->
+                it.matches(
+                    "-Xm.*|-XX:\\+Use.*GC|-XX:(AOTCache|TieredStopAtLevel|ErgoHeap.*|MaxGC.*)=.*"))
         .map(it -> it.replaceFirst("=/.*/", "="))
         .collect(Collectors.joining(" "));
   }

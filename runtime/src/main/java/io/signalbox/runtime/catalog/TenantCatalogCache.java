@@ -1,6 +1,5 @@
 package io.signalbox.runtime.catalog;
 
-import io.signalbox.protocol.llm.wire.EncodedTextCache;
 import io.signalbox.analysis.taint.AnalysisCache;
 import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.engine.definition.DefinitionReadResult;
@@ -25,6 +24,7 @@ import io.signalbox.protocol.freeze.CopyFreeze;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.llm.wire.EncodedTextCache;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.policy.Policy;

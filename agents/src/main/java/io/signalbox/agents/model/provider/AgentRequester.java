@@ -133,7 +133,8 @@ final class AgentRequester implements ProviderRequester {
     var prompts =
         new AgentPrompts(request, names, operation.api(), schemaAllowsTools, joins, features);
     Prompt prompt = deployment.parameters().addTo(prompts.build());
-    RawJson body = RawJson.of(provider.translate(prompt, operation, losses), EncodedTextCache.SHARED);
+    RawJson body =
+        RawJson.of(provider.translate(prompt, operation, losses), EncodedTextCache.SHARED);
     requestBytes =
         request.attachments().findAny().isEmpty()
             ? body.bytes().length
