@@ -29,7 +29,7 @@ class SessionTranscriptTest {
 
   @Test
   void theAnswerAfterAHandoffIsAnEntryOfItsOwn() {
-    Entry answer =
+    TranscriptEntry answer =
         after(reply("{'message':'Refunded.','answeredBy':'billing'," + FILES + "}")).getLast();
 
     assertThat(answer.content()).isEqualTo("Refunded.");
