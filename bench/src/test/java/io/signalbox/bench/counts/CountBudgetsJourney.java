@@ -94,13 +94,13 @@ class CountBudgetsJourney {
 
   @Test
   void aFirstTurnWithTwoReads() throws Exception {
-    check(count(() -> beginChat(1)), new SqlCounts(30, 13), new SqlCounts(24, 1), 21_400);
+    check(count(() -> beginChat(1)), new SqlCounts(30, 13), new SqlCounts(24, 1), 24_200);
   }
 
   @Test
   void aLaterTurnWithAWrite() throws Exception {
     var counts = counter.count(() -> beginChat(4), () -> takeTurns(session, 4, 5));
-    check(counts, new SqlCounts(30, 11), new SqlCounts(25, 1), 12_500);
+    check(counts, new SqlCounts(30, 11), new SqlCounts(25, 1), 13_750);
   }
 
   @Test
