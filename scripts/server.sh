@@ -208,6 +208,8 @@ await_node() { # INDEX: waits until the node is ready
       progress_end
       cat "$console" >&2
       mv "$data/node-$1.previous" "$data/node-$1.pid" 2>/dev/null || rm -f "$data/node-$1.pid"
+      ! grep -qE 'OutOfMemoryError|Could not create the Java|initialization of VM|Could not find or load main' "$console" \
+        || say "Check the JVM options in SIGNALBOX_JAVA_OPTS and JAVA_TOOL_OPTIONS. A heap of 512 MiB (-Xmx512m) is enough to start."
       fail "The server exited before it was ready." "See the logs in $data/logs."
     fi
     taken=$(($(date +%s) - begun))

@@ -299,6 +299,16 @@ class LauncherJourney {
         .allMatch(it -> it.contains("-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching"));
   }
 
+  @Test
+  void aStartThatFailsBecauseOfAJvmOptionNamesTheVariable() throws Exception {
+    javaOptions = Map.of("SIGNALBOX_JAVA_OPTS", "-Xmx2gb");
+
+    Said start = launch("start");
+
+    assertThat(start.text()).contains("-Xmx2gb", "Check the JVM options in SIGNALBOX_JAVA_OPTS");
+    assertThat(start.code()).isEqualTo(1);
+  }
+
   /** The real JVM gets a server's options, on machines that the tests' own options imitate. */
   @ParameterizedTest
   @CsvSource({

@@ -7848,6 +7848,7 @@ components:
               digest: {type: string, description: "For a write, a hash of its tool and arguments."}
         transcript:
           type: array
+          description: The newest entries, at most 200 and about 100,000 characters with their metadata. The session's export has all of them.
           items:
             type: object
             required: [at, role, content, metadata]
