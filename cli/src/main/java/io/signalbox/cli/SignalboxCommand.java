@@ -122,7 +122,7 @@ final class SignalboxCommand {
     completion
         .usageMessage()
         .description(
-            "Save the completion script in a file, and `source` that file in ~/.bashrc or ~/.zshrc.");
+            "Print the completion script. Save it with `signalbox completion >FILE`, and `source` that file in ~/.bashrc or ~/.zshrc.");
     noun(completion, "Print the completion script for bash and zsh.");
   }
 

@@ -4,11 +4,10 @@ import static io.signalbox.architecture.GeneratedPages.markdown;
 import static java.util.stream.Collectors.joining;
 
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -25,8 +24,8 @@ final class CliReferencePage {
   private final Map<String, List<Argument>> optionsByCommand = new LinkedHashMap<>();
   private final List<Argument> clientOptions;
 
-  /** The arguments that the current noun has explained, which its later verbs only name. */
-  private final Set<Argument> explained = new HashSet<>();
+  /** The current noun's latest explanation of each argument, which later verbs do not repeat. */
+  private final Map<String, Argument> explained = new HashMap<>();
 
   private CliReferencePage(CommandSpec client) {
     clientOptions = options(client);
@@ -83,8 +82,8 @@ final class CliReferencePage {
   private void writeList(List<Argument> arguments) {
     page.append(arguments.isEmpty() ? "" : "\n");
     for (Argument it : arguments) {
-      page.append(
-          "- `%s%s`%s\n".formatted(it.name, it.value, explained.add(it) ? ": " + it.text : ""));
+      boolean isRepeated = it.equals(explained.put(it.name, it));
+      page.append("- `%s%s`%s\n".formatted(it.name, it.value, isRepeated ? "" : ": " + it.text));
     }
   }
 

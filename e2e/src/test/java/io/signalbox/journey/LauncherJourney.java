@@ -316,7 +316,7 @@ class LauncherJourney {
     "serve, SIGNALBOX_JAVA_OPTS, -XX:ActiveProcessorCount=1, G1",
     "start, JAVA_TOOL_OPTIONS, -Xmx256m, G1",
     "start, SIGNALBOX_JAVA_OPTS, -XX:+UseSerialGC -Xmx1g, Serial",
-    "start, SIGNALBOX_JAVA_OPTS, -XX:-UseG1GC, Serial",
+    "start, SIGNALBOX_JAVA_OPTS, -XX:+UseCompressedOops -XX:-UseG1GC, Serial",
     "serve, JDK_JAVA_OPTIONS, -XX:+UseParallelGC, Parallel",
     "serve, _JAVA_OPTIONS, -XX:+UseSerialGC, Serial"
   })

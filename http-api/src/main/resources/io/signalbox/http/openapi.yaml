@@ -7951,7 +7951,7 @@ components:
       properties: {token: {type: string}, expiresAt: {type: string, format: date-time}}
     ClientTools:
       type: array
-      description: The tools that the sender of a direct message runs. The list has at most 16 KiB of JSON.
+      description: The tools that the sender of a direct message runs. The list has at most 32 tools and 16 KiB of JSON.
       maxItems: 32
       items:
         type: object
@@ -8289,7 +8289,7 @@ components:
         resource: {type: string, description: "The value of the parameter `resource` (RFC 8707), or `none` to leave it out."}
     SecretReference:
       type: object
-      description: Names a secret. For `tls`, it holds a client certificate and its key in PEM format.
+      description: "Names a secret, as `{use: NAME}`. For `tls`, it holds a client certificate and its key in PEM format."
       required: [use]
       properties: {use: {type: string}}
     SharedAuthentication:

@@ -57,6 +57,9 @@ public final class UnavailableAgentServices {
               if (type == SessionJournalReader.class && method.getName().equals("loadOwners")) {
                 return CompletableFuture.completedStage(Map.of());
               }
+              if (method.getName().equals("findResidentOwner")) {
+                return Optional.empty();
+              }
               if (method.getReturnType() == HeldReplyStore.class) {
                 return away(HeldReplyStore.class);
               }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Run the compliance review against simulated GitHub, Jira and Slack services.",
-      "With --repo or --diff, it reviews your own change, prints the findings and lists what it has not reviewed. It needs git, changes nothing in the repository, and exits with 0 for any verdict.",
+      "With --repo or --diff, it reviews your own change, prints the findings and lists what it has not reviewed. It needs git, changes nothing in the repository, and exits with 0 for any verdict unless you pass --exit-code.",
       "Otherwise it reviews a sample, kills the server twice, and exits with 1 if a side effect was lost or happened twice.",
       "See examples/compliance/README.md."
     })

@@ -128,8 +128,10 @@ class CallJournalTest extends CallJournalHarness {
 
     node.close();
     sql("update call_writer set seen_at = '2000-01-01'");
+    sql("update call_stage set staged_at = '2000-01-01'");
     startNode(0, LONG, LONG);
 
+    await(() -> threads.database.callOrRefuse(it -> CallLogBarrier.isFinished(it, node.id)));
     assertCounted(20, 20 * COST);
     calls.forEach((call, text) -> assertThat(threads.load(call.stored())).contains(text));
   }
@@ -147,7 +149,9 @@ class CallJournalTest extends CallJournalHarness {
 
     node.close();
     sql("update call_writer set seen_at = '2000-01-01' where id = " + node.id);
+    sql("update call_stage set staged_at = '2000-01-01'");
 
+    await(() -> threads.database.callOrRefuse(it -> CallLogBarrier.isFinished(it, node.id)));
     assertCounted(3, 3 * COST);
     assertThat(threads.load(last.stored()))
         .contains(ThreadFixture.text(ThreadFixture.chat(first, "a", "b", "c", "d")));

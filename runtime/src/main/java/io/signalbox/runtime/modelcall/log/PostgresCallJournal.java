@@ -49,7 +49,7 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
   private final CallLogSettings settings;
   private final StagedEntryCodec codec;
   private final UnappliedEntries unapplied = new UnappliedEntries();
-  private final LateFindings lateFindings = new LateFindings(Duration.ofSeconds(1));
+  private final LateFindings lateFindings = new LateFindings(Duration.ofSeconds(5));
   private final SharedTimeout outageCheck = new SharedTimeout(OUTAGE_CHECK_INTERVAL);
   private final CallLogWriter writer;
   private final CallLogWorkers workers;
