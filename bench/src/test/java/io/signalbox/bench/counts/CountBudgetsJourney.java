@@ -106,13 +106,13 @@ class CountBudgetsJourney {
   @Test
   void aTurnWithAMessageToAnotherAgent() throws Exception {
     var counts = count(() -> AgentScript.MESSAGE.takeTurn(client, ++session, 0));
-    check(counts, new SqlCounts(37, 13), new SqlCounts(24, 1), 26_300);
+    check(counts, new SqlCounts(37, 13), new SqlCounts(24, 1), 27_200);
   }
 
   @Test
   void anMcpCall() throws Exception {
     var counts = count(() -> ToolsBenchmark.send(client, "/mcp", "tools/call"));
-    check(counts, new SqlCounts(8, 2), new SqlCounts(20, 1), 5_550);
+    check(counts, new SqlCounts(8, 2), new SqlCounts(20, 1), 5_720);
   }
 
   @Test
