@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <!-- What is shipped, in one folder, with its bill of materials and the licences; `signalbox package` builds it. -->
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.signalbox</groupId><artifactId>signalbox</artifactId><version>0.7.0</version><relativePath>../..</relativePath></parent>
+  <parent><groupId>io.signalbox</groupId><artifactId>signalbox</artifactId><version>0.8.0</version><relativePath>../..</relativePath></parent>
   <artifactId>distribution</artifactId>
   <packaging>pom</packaging>
   <name>Signalbox :: Distribution</name>

@@ -39,7 +39,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: connector
-          image: signalbox:0.7.0
+          image: signalbox:0.8.0
           command: [/opt/signalbox/signalbox, connector, --config, /etc/signalbox/connector.conf]
           # Provides variables that the configuration references, such as ${LEDGER_TOKEN}.
           envFrom:

@@ -8,7 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: signalbox
     app.kubernetes.io/instance: signalbox
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   podSelector:
@@ -37,7 +37,7 @@ metadata:
   labels:
     app.kubernetes.io/name: signalbox
     app.kubernetes.io/instance: signalbox
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   maxUnavailable: 1
@@ -55,7 +55,7 @@ metadata:
   labels:
     app.kubernetes.io/name: signalbox
     app.kubernetes.io/instance: signalbox
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
 ---
 # Source: signalbox/templates/services.yaml
@@ -67,7 +67,7 @@ metadata:
   labels:
     app.kubernetes.io/name: signalbox
     app.kubernetes.io/instance: signalbox
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
 spec:
   type: ClusterIP
@@ -87,7 +87,7 @@ metadata:
   labels:
     app.kubernetes.io/name: signalbox
     app.kubernetes.io/instance: signalbox
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
     signalbox.io/scrape: "true"
 spec:
@@ -107,7 +107,7 @@ metadata:
   labels:
     app.kubernetes.io/name: signalbox
     app.kubernetes.io/instance: signalbox
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/component: node
 spec:
@@ -128,7 +128,7 @@ spec:
       labels:
         app.kubernetes.io/name: signalbox
         app.kubernetes.io/instance: signalbox
-        app.kubernetes.io/version: "0.7.0"
+        app.kubernetes.io/version: "0.8.0"
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/component: node
         signalbox.io/api: "true"
@@ -168,7 +168,7 @@ spec:
               app.kubernetes.io/component: node
       containers:
         - name: signalbox
-          image: "signalbox:0.7.0"
+          image: "signalbox:0.8.0"
           imagePullPolicy: IfNotPresent
           ports:
             - { name: http, containerPort: 8080 }

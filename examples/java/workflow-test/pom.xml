@@ -9,7 +9,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
   <dependencies>
-    <dependency><groupId>io.signalbox</groupId><artifactId>signalbox-client</artifactId><version>0.7.0</version></dependency>
+    <dependency><groupId>io.signalbox</groupId><artifactId>signalbox-client</artifactId><version>0.8.0</version></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>5.14.4</version><scope>test</scope></dependency>
   </dependencies>
   <build>

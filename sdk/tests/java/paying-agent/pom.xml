@@ -18,7 +18,7 @@
     <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j</artifactId></dependency>
     <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-open-ai</artifactId></dependency>
     <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-http-client-jdk</artifactId></dependency>
-    <dependency><groupId>io.signalbox</groupId><artifactId>signalbox-client</artifactId><version>0.7.0</version></dependency>
+    <dependency><groupId>io.signalbox</groupId><artifactId>signalbox-client</artifactId><version>0.8.0</version></dependency>
   </dependencies>
   <build>
     <plugins>
