@@ -25,6 +25,8 @@ from stages import Stage, plan
 EXIT_PENDING = 3
 STAGE_HOURS = 4
 REPORT_FOLDERS = ("target/test-reports/*", "target/client-reports", "*/target/surefire-reports", "*/*/target/surefire-reports")
+#: The tests write their complete output to these files, which the next stage overwrites.
+COMPLETE_OUTPUT = ("target/test.log", "target/compatibility/test-*.log")
 #: These variables would change what a stage tests, or point it at the user's own gateway.
 WITHHELD = re.compile(
     r"MATRIX_AGENTS|"
@@ -64,6 +66,16 @@ def find_reports(copy: Path) -> list[Path]:
     return sorted(it for folder in REPORT_FOLDERS for it in copy.glob(f"{folder}/TEST-*.xml"))
 
 
+def find_output(copy: Path) -> list[Path]:
+    return sorted(it for pattern in COMPLETE_OUTPUT for it in copy.glob(pattern))
+
+
+def keep_output(copy: Path, log: Path) -> None:
+    with log.open("ab") as kept:
+        for file in find_output(copy):
+            kept.write(f"\nThe content of {file.relative_to(copy)}:\n".encode() + file.read_bytes())
+
+
 def run_stage(root: Path, commit: Commit, record: StageRecord, deadline: float) -> Attempt | None:
     """Returns None if the time limit interrupts the stage."""
     started = record.next_start()
@@ -80,8 +92,8 @@ def run_stage(root: Path, commit: Commit, record: StageRecord, deadline: float) 
         return supervisor.run(command, copy, environment, log, min(STAGE_HOURS * 3600, deadline - time.monotonic()))
 
     commit.check_out(copy)
-    for report in find_reports(copy):
-        report.unlink()
+    for file in (*find_reports(copy), *find_output(copy)):
+        file.unlink()
     if code := execute("./signalbox _build-tests"):
         raise CheckError(f"The build failed. Its output is in {log}.")
     begun = time.monotonic()
@@ -90,6 +102,8 @@ def run_stage(root: Path, commit: Commit, record: StageRecord, deadline: float) 
     if code is None and time.monotonic() >= deadline:
         return None
     outcome, detail = judge(stage, code, find_reports(copy))
+    if outcome != "passed":
+        keep_output(copy, log)
     return Attempt(stage.name, started, outcome, detail.replace(f"{copy}/", ""), commit.id, round(time.monotonic() - begun), stage.command)
 
 

@@ -199,6 +199,14 @@ def test_a_later_failure_outweighs_a_pass_and_stays_in_the_record(project: Proje
     assert f"On {broken[:9]}, long failed. The command ended with exit code 1." in capsys.readouterr().out
 
 
+def test_the_log_of_a_failure_keeps_the_complete_output_of_its_own_tests(project: Project) -> None:
+    first = stage("first", "mkdir -p target; echo the cause >target/test.log; false")
+    second = stage("second", "false")
+    assert project.check(first, second) == ["failed", "failed"]
+    logs = [it.log(it.attempts[0].started).read_text() for it in project.records(first, second)]
+    assert ["the cause" in it for it in logs] == [True, False]
+
+
 def test_amending_a_commit_does_not_hide_its_failure(project: Project) -> None:
     project.check(OTHER)
     broken = project.commit({"broken": ""})
