@@ -168,11 +168,12 @@ class ComplianceReviewJourney extends ComplianceReviewFixture {
     // The other tests' failed runs may belong to this problem too.
     var others =
         admin
-            .get("/v1/runs?status=faulted&limit=200")
+            .post(repair, "{dryRun: true}")
+            .expect(200)
             .json()
-            .path("items")
+            .path("runs")
             .valueStream()
-            .map(it -> it.path("id"))
+            .map(it -> it.path("run"))
             .filter(it -> !it.asText().equals(run))
             .toList();
     admin.post(repair, "{exclude: %s}".formatted(others)).expect(202);
