@@ -43,7 +43,9 @@ def find_model() -> Path:
     if not file.exists():
         CACHE.mkdir(parents=True, exist_ok=True)
         command = [str(it) for it in (python(SOURCES), SOURCES / "convert.py", MODEL, file)]
-        done = subprocess.run(command, capture_output=True, text=True, timeout=1800, check=False)
+        # A mirror may ask for a timeout of years, which overflows in the hub's HTTP client.
+        environment = os.environ | {"HF_HUB_ETAG_TIMEOUT": "1800"}
+        done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=1800, check=False)
         if done.returncode == os.EX_UNAVAILABLE:
             raise UnavailableError(f"{MODEL} could not be downloaded from Hugging Face: {done.stderr[-500:]}")
         assert done.returncode == 0, done.stderr[-4000:]
