@@ -212,6 +212,8 @@ class DatabaseCopyJourney {
           awaitMetric(other, "signalbox_copy_frozen 0");
           assertThat(other.get("/v1/unsafe-states").response().body()).contains("restored_work");
           other.post(RESUME, "{}").expect(200);
+          other.start("pays", "id: later");
+          other.approvalOf("later");
           Eventually.get(
               "the audit entry",
               () -> other.get("/v1/audit?action=database-copy.post").response().body(),
@@ -251,7 +253,9 @@ class DatabaseCopyJourney {
               "update event_journal set event_payload = 'x' where persistence_id like '%|invoice'");
       try (GatewayNode node = LiveGateway.start(data, again, settings)) {
         Client client = client(node);
-        assertThat(findCopyState(client)).as("a copy of a resumed copy is frozen").isPresent();
+        assertThat(findCopyState(client).orElseThrow().toString())
+            .as("a copy of a resumed copy is frozen")
+            .contains("Its original was a resumed copy");
         // A node of release 0.7 could still join, and would send the writes that are in doubt.
         assertThat(client.post(RESUME, "{}").problem(409).toString()).contains("upgrade finalize");
         client.post("/v1/cluster/upgrade/finalize", "{}").expect(200);
@@ -259,8 +263,14 @@ class DatabaseCopyJourney {
         JsonNode listed = client.get("/v1/unknown-outcomes").expect(200).json();
         assertThat(listed.path("unreadable").findValuesAsText("id")).containsExactly("invoice");
         assertThat(listed.findValuesAsText("run")).contains("unwanted");
+        // Only this write is in doubt because of the second restore alone.
+        approve(client, "later");
+        Eventually.get(
+            "the later write is in doubt",
+            () -> client.get("/v1/unknown-outcomes").json().findValuesAsText("run"),
+            it -> it.contains("later"));
         client.send("DELETE", "/v1/freezes/database-copy", "").expect(204);
-        client.completed("unwanted");
+        client.completed("later");
         client.post(RESUME, "{}").problem(409);
       }
     }
