@@ -28,8 +28,8 @@ def install() -> Path:
     if not python.exists():
         if not shutil.which("micromamba"):
             pytest.skip("spaCy's model comes from conda-forge, which needs micromamba.")
-        # Presidio does not support Python 3.15 yet.
-        packages = ["python=3.14", "pip", "spacy-model-en_core_web_sm=3.8.0"]
+        # conda-forge builds spaCy for no later Python.
+        packages = ["python=3.13", "pip", "spacy-model-en_core_web_sm=3.8.0"]
         subprocess.run(
             ["micromamba", "create", "-qy", "-p", CACHE, "--override-channels", "-c", "conda-forge", *packages], check=True, timeout=1800
         )
