@@ -293,6 +293,42 @@ def test_a_permanent_error_faults_its_task_and_frees_its_key(name: str) -> None:
         assert answer.run(f"{name}-2", "next", wait=WAIT) == "next"
 
 
+def test_a_rejection_that_is_not_caught_faults_its_task_at_once(name: str, admin: Client) -> None:
+    @action(approvers=["role:admin"])
+    def pay() -> None:
+        raise AssertionError
+
+    @task(name=name)
+    def settle(_: None) -> None:
+        pay()
+
+    decide(admin, leave(lambda: settle.run(name, None, wait=1)), decision="reject", reason="It is a fraud.")
+    with serve(settle), pytest.raises(signalbox.TaskFailed, match=r"faulted.*permanently.*was rejected.*It is a fraud"):
+        settle.result(name, wait=WAIT)
+
+
+def test_another_attempt_would_only_get_a_clean_failure_again(name: str, admin: Client) -> None:
+    charged = []
+
+    @action(clean_failures=[PermissionError])
+    def charge() -> None:
+        charged.append(1)
+        raise PermissionError("No funds.")
+
+    @task(name=name)
+    def settle(_: None) -> None:
+        charge()
+
+    with pytest.raises(signalbox.ActionFailed):
+        settle.run(name, None)
+    with pytest.raises(signalbox.TaskFailed, match=r"permanently.*No funds") as failed:
+        settle.result(name)
+    admin.request("POST", f"/v1/runs/{failed.value.run}/retry", {})
+    with serve(settle), pytest.raises(signalbox.TaskFailed, match="No funds"):
+        settle.result(name, wait=WAIT)
+    assert charged == [1]
+
+
 @pytest.mark.parametrize("policy", ["queue", "skip", "replace"])
 def test_a_second_message_does_not_overtake_the_first(name: str, admin: Client, policy: Any) -> None:
     answered = []

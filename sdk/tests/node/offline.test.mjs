@@ -36,6 +36,24 @@ test('a test approves, edits and rejects, and reads the calls', async (context) 
   assert.deepEqual(calls.map((it) => [it.job, it.arguments.amount, it.status]), [['a/ü', 40, 'completed'], ['edited', 5, 'completed'], ['rejected', 7, 'rejected']])
 })
 
+const charge = action('charge', () => { throw new RangeError('No funds.') }, { cleanFailures: [RangeError] })
+for (const [ending, work, expected] of [
+  ['a rejection', () => pay({}), { status: 'faulted', code: 'task_failed', message: /rejected/ }],
+  ['a wrapped clean failure', () => charge({}).catch((cause) => { throw new Error('The tool failed.', { cause }) }), { status: 'faulted', message: /No funds/ }],
+  ['only final alternatives', () => Promise.any([pay({}), charge({})]), { status: 'faulted' }],
+  ['an alternative that may succeed', () => Promise.any([pay({}), Promise.reject(new Error('Down.'))]), { status: 'ready' }],
+  ['an error of its handler', () => pay({}).catch(() => assert.fail('Down.')), { status: 'ready' }],
+]) {
+  test(`a task that ends with ${ending} is ${expected.status}`, async (context) => {
+    open(context, { decide: () => 'reject' })
+    const failing = task('failing', work, { concurrency: { key: () => 'chat' } })
+    await assert.rejects(failing.run('first'))
+    await assert.rejects(failing.result('first'), expected)
+    const next = task('next', () => 'ran', { concurrency: { key: () => 'chat' } })
+    assert.equal(await next.run('next', null, { wait: 0 }).catch((error) => error.status), expected.status === 'faulted' ? 'ran' : 'queued')
+  })
+}
+
 test('equal calls are separate effects, and a second attempt repeats neither', async (context) => {
   open(context)
   let [runs, attempts] = [0, 0]

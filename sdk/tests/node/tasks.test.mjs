@@ -89,6 +89,16 @@ describe('tasks', { concurrency: true, timeout: 120_000 * TIME_FACTOR }, () => {
     assert.equal(runs, 1)
   })
 
+  test('a rejection that is not caught faults its task at once, with the reason', async (context) => {
+    const name = unique()
+    const pay = action('pay', assert.fail, APPROVERS)
+    const ticket = task(name, () => pay({}))
+    const { waitingFor: [{ id }] } = await ticket.run(name, null, { wait: 1 }).catch((error) => error)
+    served(context, [ticket])
+    data(await admin.api.POST('/v1/approvals/{id}/decisions', { params: { path: { id } }, body: { decision: 'reject', reason: 'It is a fraud.' } }))
+    await assert.rejects(ticket.result(name, LONG), { status: 'faulted', message: /permanently.*was rejected.*It is a fraud/ })
+  })
+
   test('a worker that stops lets its action finish, and claims no more than it has slots for', async (context) => {
     const name = unique()
     const [began, mayEnd] = [deferred(), deferred()]

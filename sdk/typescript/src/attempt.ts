@@ -1,4 +1,4 @@
-import { outsideAction } from './actions.js'
+import { ActionError, outsideAction } from './actions.js'
 import { data, pause, type Client } from './client.js'
 import { createContext } from './context.js'
 import { SignalboxError } from './error.js'
@@ -13,6 +13,18 @@ export const isLeased = (state: TaskState | undefined): state is LeasedTask => s
 
 /** The attempt whose protected step is running. */
 const protecting = createContext<Attempt>()
+
+/**
+ * Finds a call's recorded outcome, which every attempt would get again, even if a framework has wrapped it.
+ * A cancelled call only stands for an abort.
+ */
+function findRecorded(error: unknown, outer: unknown[] = []): ActionError | undefined {
+  if (!(error instanceof Error) || outer.includes(error)) return undefined
+  if (error instanceof ActionError && error.kind !== 'cancelled') return error
+  // One success is enough for Promise.any, so all of its errors must be final.
+  const found = (error instanceof AggregateError ? error.errors : [error.cause]).map((it) => findRecorded(it, [...outer, error]))
+  return found.every(Boolean) ? found[0] : undefined
+}
 
 /**
  * One run of a task's function under a lease. Once the attempt is over, it refuses new calls, lets the running actions finish and
@@ -151,7 +163,9 @@ export class Attempt extends Job {
   }
 
   async #fail(error: unknown): Promise<never> {
-    await this.#report({ report: 'failed', error: String(error).slice(0, 2000) })
+    const recorded = findRecorded(error)
+    const text = recorded && !recorded.message.includes(recorded.detail) ? `${String(recorded)} ${recorded.detail}` : String(recorded ?? error)
+    await this.#report({ report: 'failed', error: text.slice(0, 2000), permanent: recorded !== undefined })
       .catch((cause: unknown) => console.warn(`The failure of the run ${this.run} could not be reported, so its lease will expire.`, cause))
     throw error
   }

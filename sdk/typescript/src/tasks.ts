@@ -91,7 +91,7 @@ export class Task<Input, Output> {
 
   /**
    * Starts the task of this name and runs its function here, or returns the stored output if it has completed. Throws Waiting if it
-   * has not ended, a TaskError if it has no output, and the function's own error, after which a worker tries again.
+   * has not ended, a TaskError if it has no output, and the function's own error. A worker then tries again, except after an ActionError.
    * If the function returns a Response, this returns it at once, and the task completes when its body has ended.
    */
   async run(name: string, input: Input, { wait = DEFAULT_WAIT_SECONDS, ...options }: RunOptions = {}): Promise<Output> {

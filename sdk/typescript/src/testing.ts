@@ -48,6 +48,8 @@ interface LocalJob {
   ahead?: LocalJob[]
   /** The reason, if it was skipped or replaced. */
   loss?: string
+  /** The error, if it has faulted. */
+  fault?: string
 }
 
 interface Step {
@@ -155,9 +157,9 @@ function onJob(job: LocalJob, method: string): Response {
   return Response.json({ id: `${job.name}.job`, status: job.status === 'completed' ? 'completed' : 'waiting', waitingFor: [] })
 }
 
-type TaskRequest = NonNullable<LocalJob['task']> & { claim?: boolean; report?: string }
+type TaskRequest = NonNullable<LocalJob['task']> & { claim?: boolean; report?: string; error?: string; permanent?: boolean }
 
-const isOpen = ({ status }: LocalJob): boolean => status !== 'completed' && status !== 'cancelled'
+const isOpen = ({ status }: LocalJob): boolean => !['completed', 'faulted', 'cancelled'].includes(status)
 
 /** A replaced task keeps its key until its running actions have ended. */
 const holdsKey = (job: LocalJob): boolean => isOpen(job) || [...job.steps.values()].some(({ call }) => call.status === 'running')
@@ -183,15 +185,16 @@ function onTask(job: LocalJob, method: string, body: TaskRequest | undefined, jo
     if (job.status === 'queued' && !job.ahead?.some(holdsKey)) job.status = 'ready'
     isHeld = job.status === 'ready'
     if (isHeld) job.status = 'leased'
-  } else if (body && job.task && !job.loss) {
+  } else if (body && job.task && !job.loss && !job.fault) {
     isHeld = body.report === 'running'
-    if (!isHeld) job.status = body.report === 'returned' ? 'completed' : 'ready'
+    if (body.permanent) Object.assign(job, { status: 'faulted', fault: body.error })
+    else if (!isHeld) job.status = body.report === 'returned' ? 'completed' : 'ready'
     job.task.output = body.output
   }
   const id = encodeURIComponent(job.name)
   const lease = isHeld ? { id: job.name, path: `/leases/${id}` } : undefined
   const { entryPoint, input, output } = job.task ?? {}
   const waitingFor = job.status === 'queued' ? job.ahead?.filter(holdsKey).slice(-1).map((it) => ({ kind: 'queue', id: `${it.name}.job` })) : []
-  const loss = job.loss && { error: job.loss, errorCode: 'key_in_use' }
-  return Response.json({ name: job.name, run: `${job.name}.job`, entryPoint, status: job.status, input, output, failures: 0, waitingFor, lease, ...loss })
+  const failure = job.fault ? { error: job.fault, errorCode: 'task_failed' } : job.loss && { error: job.loss, errorCode: 'key_in_use' }
+  return Response.json({ name: job.name, run: `${job.name}.job`, entryPoint, status: job.status, input, output, failures: 0, waitingFor, lease, ...failure })
 }

@@ -11,6 +11,7 @@ from typing import Any
 
 import httpx
 
+from .action_errors import ActionCancelled, ActionError
 from .calls import Call, Channel, NodeRun
 from .client import Client
 from .jobs import Job
@@ -28,6 +29,30 @@ class AttemptEnded(BaseException):
 
 class PermanentError(RuntimeError):
     """No further attempt of the task can succeed, so it faults at once."""
+
+
+def failure_report(error: BaseException) -> dict[str, Any]:
+    """Describes the exception that has ended an attempt."""
+    final = _find_final(error, set())
+    named = final or error
+    text = f"{type(named).__name__}: {named}"
+    if isinstance(final, ActionError) and final.detail not in text:
+        text += f" {final.detail}"
+    return {"report": "failed", "error": text[:2000].encode(errors="replace").decode(), "permanent": final is not None}
+
+
+def _find_final(error: BaseException | None, seen: set[int]) -> BaseException | None:
+    """Finds an exception that every attempt would raise, such as a call's recorded outcome, even if a framework has wrapped it.
+
+    `__context__` does not count, because a handler may fail for a reason of its own. ActionCancelled only stands for a timeout.
+    """
+    if error is None or id(error) in seen:
+        return None
+    if isinstance(error, PermanentError | ActionError) and not isinstance(error, ActionCancelled):
+        return error
+    seen.add(id(error))
+    wrapped = (error.__cause__, *(error.exceptions if isinstance(error, BaseExceptionGroup) else ()))
+    return next((found for it in wrapped if (found := _find_final(it, seen))), None)
 
 
 class Attempt(Job):

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, Generic, Literal, Protocol, TypedDict, Ty
 
 import httpx
 
-from .attempts import Attempt, PermanentError, canceller
+from .attempts import Attempt, canceller, failure_report
 from .calls import AsyncChannel, Channel
 from .client import ENDED, AsyncClient, Client
 from .jobs import ambient, current_job, job
@@ -222,9 +222,7 @@ class BaseTask:
             try:
                 report = {"report": "returned", "output": self._encode(await self._call(attempt))}
             except BaseException as error:
-                raised = error
-                report = {"report": "failed", "error": f"{type(error).__name__}: {error}"[:2000].encode(errors="replace").decode()}
-                report["permanent"] = isinstance(error, PermanentError)
+                raised, report = error, failure_report(error)
             is_exit = isinstance(raised, KeyboardInterrupt | SystemExit)
             if attempt.is_stopped or is_exit:
                 report, raised = {"report": "stopped"}, raised if is_exit else None
