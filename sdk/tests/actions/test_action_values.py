@@ -3,18 +3,19 @@
 import pickle
 import threading
 from dataclasses import dataclass
-from datetime import date
+from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 from functools import wraps
-from typing import Any
+from typing import Annotated, Any
+from uuid import UUID
 
 import pytest
 import signalbox
 from langchain_core.runnables import RunnableConfig
 from langchain_core.tools import ToolException
-from pydantic import BaseModel, Field, SecretStr
+from pydantic import AfterValidator, BaseModel, Field, HttpUrl, SecretStr
 from signalbox.action_errors import tool_error
-from signalbox.action_values import Codec, FunctionTypes
+from signalbox.action_values import Arguments, Codec, FunctionTypes
 
 
 class Account(BaseModel):
@@ -57,6 +58,50 @@ def test_an_edit_is_typed_and_leaves_other_arguments_alone() -> None:
             arguments.apply({**arguments.recorded, **edit})
     with pytest.raises(TypeError, match="would hide"):
         arguments.show({"cost": 0})
+
+
+Capped = Annotated[Decimal, AfterValidator(lambda it: min(it, Decimal(50)))]
+
+
+class Transfer(BaseModel):
+    amount: Capped = Decimal(10)
+    parts: list[Capped] = []
+    limits: frozenset[Capped] = frozenset()
+    rate: float = 1.5
+    due: datetime = datetime(2030, 1, 1, tzinfo=UTC)
+    within: timedelta = timedelta(0)
+    id: UUID | None = None
+    page: HttpUrl | None = None
+    payee: Account | None = None
+    parcel: Parcel | None = None
+
+
+def edit_transfer(edit: dict[str, Any]) -> Arguments:
+    def pay(transfer: Transfer) -> None: ...
+
+    arguments = FunctionTypes(pay, []).bind((Transfer(),), {})
+    arguments.apply({"transfer": edit})
+    return arguments
+
+
+@pytest.mark.parametrize(
+    "edit",
+    [
+        {"amount": 30.1, "rate": 80},
+        {"parts": [1, "2.0"], "limits": [3, "2", 3]},
+        {"due": "2030-01-02 10:00+00:00", "within": "PT90M"},
+        {"id": "A" * 32, "page": "https://example.com"},
+        {"payee": {"Owner": "a", "pin": "1234"}, "parcel": {"labels": ["b", "a"], "due": "2030-01-02"}},
+    ],
+)
+def test_an_edit_may_omit_defaults_and_spell_its_values_in_another_way(edit: dict[str, Any]) -> None:
+    assert edit_transfer(edit).bound.args == (Transfer.model_validate(edit),)
+
+
+@pytest.mark.parametrize("edit", [{"amount": 80}, {"amount": "80"}, {"parts": [1, 80]}, {"limits": [1, 80]}, {"amuont": 5}])
+def test_an_edit_that_its_type_changes_or_drops_is_refused(edit: dict[str, Any]) -> None:
+    with pytest.raises(ValueError, match="changes the approved value"):
+        edit_transfer(edit)
 
 
 def test_a_parameter_without_json_must_be_omitted() -> None:

@@ -4,11 +4,12 @@ import asyncio
 import socket
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from typing import Any, assert_type
+from typing import Annotated, Any, assert_type
 
 import pytest
 import signalbox
 from openai import OpenAI
+from pydantic import AfterValidator
 from signalbox.testing import offline
 
 
@@ -92,6 +93,45 @@ def test_tasks_with_one_key_follow_their_policy(policy: Any, results: list[str],
     with offline():
         asyncio.run(application())
     assert steps == expected
+
+
+@pytest.mark.parametrize("ending", ["uncaught", "wrapped", "grouped", "handler fails", "cancelled"])
+def test_only_a_recorded_outcome_faults_its_task_at_once(ending: str) -> None:
+    @signalbox.action(approvers=["role:admin"])
+    def offline_pay() -> None: ...
+
+    @signalbox.task
+    def offline_settle(_: None) -> None:
+        try:
+            offline_pay()
+        except signalbox.ActionRejected as error:
+            if ending == "wrapped":
+                raise RuntimeError("The tool failed.") from error
+            if ending == "grouped":
+                raise ExceptionGroup("The tools failed.", [OSError(), error]) from None
+            if ending == "handler fails":
+                int("not a number")
+            if ending == "cancelled":
+                raise signalbox.ActionCancelled("The call was cancelled.") from None
+            raise
+
+    is_final = ending in ("uncaught", "wrapped", "grouped")
+    with offline(decide=lambda _: "reject"):
+        with pytest.raises((signalbox.ActionError, RuntimeError, ExceptionGroup, ValueError)):
+            offline_settle.run("t", None)
+        with pytest.raises(signalbox.TaskFailed if is_final else signalbox.Waiting, match="ActionRejected" if is_final else "ready"):
+            offline_settle.result("t")
+
+
+def test_a_function_does_not_run_with_another_value_than_the_edited_one() -> None:
+    @signalbox.action(approvers=["role:admin"])
+    def offline_transfer(amount: Annotated[int, AfterValidator(lambda it: min(it, 50))]) -> int:
+        return amount
+
+    with offline(decide=lambda _: {"amount": 30}):
+        assert offline_transfer(10) == 30
+    with offline(decide=lambda _: {"amount": 80}), pytest.raises(signalbox.ActionFailed, match=r"did not run.*approved value to 50"):
+        offline_transfer(10)
 
 
 def test_an_action_runs_in_a_job_or_without_one() -> None:

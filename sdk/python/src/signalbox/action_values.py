@@ -2,7 +2,7 @@
 
 import inspect
 import json
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from types import NoneType, SimpleNamespace, UnionType
 from typing import Annotated, Any, Union, get_args, get_origin, get_type_hints
@@ -45,7 +45,7 @@ class Codec:
             raise ValueError("Recording an iterator would use it up.")
         data = self.adapter.dump_python(value, mode="json", by_alias=True, round_trip=True, warnings=False)
         json.dumps(data, allow_nan=False, ensure_ascii=False).encode()  # Raises for a value that a request cannot carry.
-        return _sort_sets(self.adapter.dump_python(value, by_alias=True, round_trip=True, warnings=False), data)
+        return _sort_sets(self._dump(value), data)
 
     def decode(self, data: Any) -> Any:
         return self.adapter.validate_json(json.dumps(data))
@@ -56,6 +56,27 @@ class Codec:
             return bool(self.decode(data) == value)
         except (TypeError, ValueError):
             return False
+
+    def keeps(self, data: Any, value: Any) -> bool:
+        """Tells whether a decoded value has everything that its JSON says. A validator may have changed it."""
+        return _keeps(data, self.encode(value), self._dump(value))
+
+    def _dump(self, value: Any) -> Any:
+        return self.adapter.dump_python(value, by_alias=True, round_trip=True, warnings=False)
+
+
+def _keeps(given: Any, data: Any, value: Any) -> bool:
+    """`data` is the JSON of `value`. It may add defaults to the given JSON, and spell a number or a date in another way."""
+    if given == data:
+        return True
+    if isinstance(given, dict) and isinstance(data, dict) and isinstance(value, dict):
+        values = dict(zip(data, value.values(), strict=False))
+        return all(name in values and _keeps(it, data[name], values[name]) for name, it in given.items())
+    if isinstance(given, list) and isinstance(data, list) and isinstance(value, Sequence):
+        return len(given) == len(data) and all(map(_keeps, given, data, value))
+    # The bare type has none of the application's validators.
+    bare = set[Union[*map(type, value), None]] if isinstance(value, set | frozenset) else type(value)  # type: ignore[misc]
+    return Codec(bare).restores(given, value)
 
 
 def _sort_sets(value: Any, data: Any) -> Any:
@@ -183,4 +204,7 @@ class Arguments:
             if final[name] != codec.encode(place[name]):
                 if name in self.read_only:
                     raise ValueError(f"The argument {name} cannot be restored from JSON.")
-                place[name] = codec.decode(final[name])
+                value = codec.decode(final[name])
+                if not codec.keeps(final[name], value):
+                    raise ValueError(f"The type of the argument {name} changes the approved value to {json.dumps(codec.encode(value))}.")
+                place[name] = value
