@@ -154,6 +154,8 @@ final class ActionInvocation {
       Object result = function.apply(order.path("arguments"));
       hasReturned = true;
       outcome.set("result", ClientJson.convert(result, JsonNode.class));
+    } catch (ArgumentConverter.UnfitEditException e) {
+      outcome.put("error", e.getMessage());
     } catch (Exception e) {
       if (e instanceof InterruptedException) {
         Thread.currentThread().interrupt();
@@ -197,8 +199,8 @@ final class ActionInvocation {
   static JsonNode resultOf(JsonNode answer) {
     if (answer.has("io.signalbox/withheld")) {
       throw new WorkFailedException(
-          new Problem(
-              502, "result_withheld", "The call was made, but its result cannot be shown."));
+          new Problem(502, "result_withheld", "The call was made, but its result cannot be shown."),
+          true);
     }
     JsonNode failure = answer.get("io.signalbox/failure");
     if (failure == null) {
@@ -212,6 +214,6 @@ final class ActionInvocation {
     throw Set.of("rejected", "denied").contains(failure.path("kind").asText())
         ? new ActionRejectedException(
             new Problem(403, code, message), failure.path("detail").asText())
-        : new WorkFailedException(new Problem(502, code, message));
+        : new WorkFailedException(new Problem(502, code, message), true);
   }
 }

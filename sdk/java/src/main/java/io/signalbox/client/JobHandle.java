@@ -294,8 +294,9 @@ public final class JobHandle {
       Class<R> type,
       ActionOptions options,
       ActionFunction<A, R> function) {
+    JsonNode requested = ArgumentConverter.toJson(arguments);
     ObjectNode params =
-        ClientJson.convert(Map.of("name", name, "arguments", toJson(arguments)), ObjectNode.class);
+        ClientJson.convert(Map.of("name", name, "arguments", requested), ObjectNode.class);
     ActionInvocation outer = ActionInvocation.RUNNING.get();
     String key = options.key == null && outer != null ? outer.nextInnerKey() : options.key;
     params
@@ -306,22 +307,14 @@ public final class JobHandle {
     ActionInvocation call = continueOrBegin(params);
     JsonNode answer;
     try {
-      // An approver may have edited the arguments, or another thread may have changed the object.
       answer =
           call.complete(
-              options,
-              it ->
-                  function.apply(
-                      it.equals(toJson(arguments)) ? arguments : convertLike(arguments, it)));
+              options, it -> function.apply(ArgumentConverter.restore(arguments, requested, it)));
     } catch (RuntimeException | Error e) {
       unfinished.add(call);
       throw e;
     }
     return ClientJson.convert(ActionInvocation.resultOf(answer), type);
-  }
-
-  private static JsonNode toJson(Object arguments) {
-    return ClientJson.parse(ClientJson.write(arguments), ObjectNode.class);
   }
 
   private ActionInvocation continueOrBegin(JsonNode params) {
@@ -331,15 +324,6 @@ public final class JobHandle {
       }
     }
     return new ActionInvocation(this, params);
-  }
-
-  @SuppressWarnings("unchecked") // The value has the class of the original, or both are maps.
-  private static <A> A convertLike(A original, JsonNode edited) {
-    // The class of an unmodifiable map cannot be instantiated.
-    boolean isFixedMap =
-        original instanceof Map && original.getClass().getConstructors().length == 0;
-    Class<?> type = isFixedMap ? Map.class : original.getClass();
-    return (A) ClientJson.convert(edited, type);
   }
 
   /** Returns the key of the action that this thread runs. Every attempt of a call has the same. */

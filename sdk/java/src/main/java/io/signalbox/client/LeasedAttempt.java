@@ -4,13 +4,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.client.RetryingTransport.Backoff;
 import io.signalbox.client.RetryingTransport.Phase;
+import io.signalbox.client.SignalboxException.ActionRejectedException;
 import io.signalbox.client.SignalboxException.InvalidRequestException;
+import io.signalbox.client.SignalboxException.WorkFailedException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +35,9 @@ final class LeasedAttempt {
 
   private static final System.Logger LOG = System.getLogger(LeasedAttempt.class.getName());
   private static final int MAX_ERROR_LENGTH = 2000;
+
+  /** A chain of causes can be a cycle. */
+  private static final int MAX_CAUSES = 100;
 
   private final RetryingTransport transport;
   private final TaskHandle<?, ?> task;
@@ -131,14 +139,31 @@ final class LeasedAttempt {
   }
 
   private Outcome fail(Throwable failure) {
-    String text = failure.toString();
+    Optional<Throwable> recorded = findRecorded(failure);
+    Throwable named = recorded.orElse(failure);
+    String text = named.toString();
+    if (named instanceof ActionRejectedException refusal && !text.contains(refusal.detail())) {
+      text += " " + refusal.detail();
+    }
     String error = text.substring(0, Math.min(text.length(), MAX_ERROR_LENGTH));
+    ObjectNode failed = report("failed").put("error", error).put("permanent", recorded.isPresent());
     try {
-      return new Outcome(send(report("failed").put("error", error), Phase.ORDINARY), failure);
+      return new Outcome(send(failed, Phase.ORDINARY), failure);
     } catch (SignalboxException e) {
       failure.addSuppressed(e); // The lease expires, which also fails the attempt.
       return new Outcome(null, failure);
     }
+  }
+
+  /** Finds a call's recorded outcome, which every attempt would get again, among the causes. */
+  private static Optional<Throwable> findRecorded(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(MAX_CAUSES)
+        .filter(
+            it ->
+                it instanceof ActionRejectedException
+                    || (it instanceof WorkFailedException failed && failed.isOfAction))
+        .findFirst();
   }
 
   /** Waits for the actions of other threads, and returns whether this thread was interrupted. */

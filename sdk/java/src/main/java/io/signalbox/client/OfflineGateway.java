@@ -224,7 +224,8 @@ public class OfflineGateway {
       case "failed" -> {
         int failures = task.path("failures").asInt() + 1;
         task.put("failures", failures).put("error", body.path("error").asText());
-        task.put("status", failures < MAX_FAILURES ? "ready" : "faulted");
+        boolean isFinal = failures >= MAX_FAILURES || body.path("permanent").asBoolean();
+        task.put("status", isFinal ? "faulted" : "ready");
       }
       default -> task.put("status", "ready");
     }

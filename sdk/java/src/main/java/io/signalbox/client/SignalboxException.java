@@ -132,8 +132,16 @@ public sealed class SignalboxException extends RuntimeException {
 
   /** A run or a turn has ended without the awaited result. */
   public static final class WorkFailedException extends SignalboxException {
+    /** Whether this is the recorded outcome of a protected function's call. */
+    final boolean isOfAction;
+
     WorkFailedException(Problem problem) {
+      this(problem, false);
+    }
+
+    WorkFailedException(Problem problem, boolean isOfAction) {
       super(problem);
+      this.isOfAction = isOfAction;
     }
   }
 

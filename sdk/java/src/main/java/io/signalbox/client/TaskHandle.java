@@ -149,7 +149,7 @@ public final class TaskHandle<I, O> {
   /**
    * Starts the named work and runs it on this thread, unless another process has it. Finished work
    * returns its stored result. An exception of the function is thrown here, and a worker tries
-   * again.
+   * again unless it is the recorded outcome of a protected function.
    *
    * @param wait how long to wait for a person, for the concurrency key or for another process
    * @throws WaitingException if the work has not ended

@@ -4,16 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.client.Approval.Decision;
 import io.signalbox.client.SignalboxException.ActionRejectedException;
 import io.signalbox.client.SignalboxException.JobEndedException;
+import io.signalbox.client.SignalboxException.WaitingException;
+import io.signalbox.client.SignalboxException.WorkFailedException;
 import io.signalbox.client.TaskHandle.ConcurrencyPolicy;
 import io.signalbox.client.junit.OfflineExtension;
+import java.math.BigDecimal;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -30,6 +35,16 @@ class OfflineTasksTest {
   record Refund(int amount) {}
 
   record Step(String text) {}
+
+  public record Transfer(BigDecimal amount, Instant due, Set<String> labels, int fee, float rate) {
+    public Transfer {
+      amount = amount.min(new BigDecimal(50)).setScale(2);
+    }
+
+    public boolean isLarge() {
+      return amount.intValue() > 20;
+    }
+  }
 
   private final List<String> steps = new CopyOnWriteArrayList<>();
   private final SignalboxClient client = OFFLINE.client();
@@ -51,6 +66,65 @@ class OfflineTasksTest {
     assertThat(OFFLINE.calls())
         .extracting(it -> it.action() + it.arguments())
         .containsExactly("pay{\"amount\":30}");
+  }
+
+  @Test
+  void onlyARecordedOutcomeFaultsItsTaskAtOnce() {
+    OFFLINE.decide(call -> Decision.reject("It is a fraud."));
+    assertThatThrownBy(() -> resultAfter("wrapped", HELD, true))
+        .isInstanceOf(WorkFailedException.class)
+        .hasMessageContainingAll("faulted", "rejected", "It is a fraud.");
+    var clean = ActionOptions.DEFAULT.cleanFailure(ArithmeticException.class);
+    assertThatThrownBy(() -> resultAfter("clean", clean, true))
+        .isInstanceOf(WorkFailedException.class)
+        .hasMessageContainingAll("faulted", "No funds.");
+    assertThatThrownBy(() -> resultAfter("handled", HELD, false))
+        .isInstanceOf(WaitingException.class);
+  }
+
+  /** Reads a task after an attempt that threw, with or without its call's failure as the cause. */
+  private Integer resultAfter(String name, ActionOptions options, boolean hasCause) {
+    JobHandle.ActionFunction<Refund, Integer> declined =
+        it -> {
+          throw new ArithmeticException("No funds.");
+        };
+    var failing =
+        client.task(
+            "failing",
+            Refund.class,
+            Integer.class,
+            it -> {
+              try {
+                return JobHandle.current().action("pay", it, Integer.class, options, declined);
+              } catch (SignalboxException e) {
+                throw new IllegalStateException("The tool failed.", hasCause ? e : null);
+              }
+            });
+    assertThatThrownBy(() -> failing.run(name, new Refund(40))).hasMessage("The tool failed.");
+    return failing.result(name, Duration.ZERO);
+  }
+
+  @Test
+  void aFunctionRunsOnlyIfTheClassOfItsArgumentsKeepsTheEdit() {
+    assertThat(transfer("amount", 30)).contains("amount=30.00");
+    assertThat(transfer("due", "2030-01-02T10:00:00+01:00")).contains("2030-01-02T09:00:00Z");
+    assertThat(transfer("labels", List.of("b", "a"))).contains("[a, b]");
+    assertThat(transfer("rate", new BigDecimal("0.1"))).contains("rate=0.1]");
+    Map.<String, Object>of("amount", 80, "fee", 1.5, "due", "soon", "amuont", 5)
+        .forEach(
+            (field, value) ->
+                assertThatThrownBy(() -> transfer(field, value))
+                    .hasMessageStartingWith("The function did not run"));
+    assertThat(steps).hasSize(4);
+  }
+
+  private String transfer(String field, Object value) {
+    OFFLINE.decide(
+        call ->
+            Decision.approve("", call.arguments().<ObjectNode>deepCopy().putPOJO(field, value)));
+    var requested = new Transfer(BigDecimal.TEN, Instant.EPOCH, Set.of(), 1, 1);
+    client.job("j").action("pay", requested, Boolean.class, HELD, it -> steps.add(it.toString()));
+    return steps.get(steps.size() - 1);
   }
 
   @Test
@@ -111,9 +185,9 @@ class OfflineTasksTest {
   private static String ask(TaskHandle<String, String> answer, String text, Duration wait) {
     try {
       return answer.run(text, text, wait);
-    } catch (SignalboxException.WaitingException e) {
+    } catch (WaitingException e) {
       return e.state().status();
-    } catch (SignalboxException.WorkFailedException e) {
+    } catch (WorkFailedException e) {
       return e.code();
     }
   }
