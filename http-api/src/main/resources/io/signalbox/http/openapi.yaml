@@ -6528,7 +6528,7 @@ components:
               argumentsHash: {type: string, description: The hash of the arguments that this vote applies to.}
               via: {type: string, description: "The channel through which the vote arrived, such as `slack:ops`."}
               returnedEdits: {type: array, items: {type: string}, description: The changed fields of a task's data that a child run leaves to its parent to read.}
-              roles: {type: array, items: {type: string}, description: The entries of `approvers` that named a role of the voter.}
+              roles: {type: array, items: {type: string}, description: "The entries of `approvers` that named a role of the voter, or `role:admin` if the local administrator voted in place of a team."}
               items: {type: array, items: {$ref: "#/components/schemas/ItemAnswer"}, description: The answer to each item of the request.}
               earlierCall: {type: integer, description: The call whose result the caller got in place of this rejection.}
               onBehalfOf: {type: string}

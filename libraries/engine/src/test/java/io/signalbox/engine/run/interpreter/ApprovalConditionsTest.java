@@ -38,6 +38,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that approvals follow the current rules, and that a task's own approval only adds one. */
 class ApprovalConditionsTest {
+  private static final Principal LOCAL_ADMINISTRATOR =
+      new Principal("default", "user:root", Set.of("admin"), true);
+
   @Test
   void aRaisedQuorumKeepsItsVotesAndNeedsMore() {
     RunSimulator play = require(paying(""), 2, "role:staff").start("{}");
@@ -95,6 +98,63 @@ class ApprovalConditionsTest {
         .containsExactly(false, remaining.equals("ann"));
     play.decide(id, "approve", "user:dan", kind + ":rev");
     assertThat(play.facts(RunEvent.ApprovalDecided.class).getLast().settled()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ['role:lead:rev']                     | true
+          ['role:lead:rev']                     | false
+          ['role:team:rev']                     | true
+          ['role:staff'], neverBy: ['user:root'] | true
+          """)
+  void theVoteOfTheLocalAdministratorCountsAndThatOfAnotherIsRefused(
+      String approvers, boolean isOfCall) {
+    String terms = "{title: Pay, approvers: %s}".formatted(approvers);
+    RunSimulator play =
+        isOfCall
+            ? paying("approval: " + terms)
+            : RunSimulator.of("- ask: {call: approval, with: %s}".formatted(terms));
+    play.teams(new Teams(List.of(team("root"), team("ann")), false)).start("{}");
+    String id = open(play).id();
+    assertThat(play.decide(id, "approve", "user:root", "admin").refusal)
+        .containsInstanceOf(Refusal.NotAllowed.class);
+    play.give(new RunInput.Decided(id, "approve", LOCAL_ADMINISTRATOR, Optional.empty()));
+    assertThat(play.facts(RunEvent.ApprovalRequested.class)).hasSize(1);
+    assertThat(play.view().waitingFor()).isEmpty();
+    assertThat(play.sent()).hasSize(isOfCall ? 1 : 0);
+  }
+
+  @Test
+  void theLocalAdministratorHasOneVoteInAQuorumOfLeadsAndCannotDelegateIt() {
+    RunSimulator play = require(paying(""), 2, "role:lead:rev");
+    String id = open(play.teams(new Teams(List.of(team("ann")), false)).start("{}")).id();
+    play.give(
+        new RunInput.Handled(
+            id,
+            RunCommand.Handling.DELEGATE,
+            LOCAL_ADMINISTRATOR,
+            Optional.of("user:dee"),
+            Optional.empty()));
+    assertThat(play.refusal).containsInstanceOf(Refusal.NotAllowed.class);
+    var vote = new RunInput.Decided(id, "approve", LOCAL_ADMINISTRATOR, Optional.empty());
+    assertThat(play.give(vote).crash().give(vote).refusal).isPresent();
+    assertThat(play.sent()).isEmpty();
+    assertThat(play.decide(id, "approve", "user:ann", "lead:rev").sent()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ann, 1", "dan, 0"})
+  void theDelegateOfAFormerLeadIsRefusedAtOnce(String lead, int sent) {
+    RunSimulator play = require(paying(""), 1, "role:lead:rev");
+    String id = open(play.teams(new Teams(List.of(team("ann")), false)).start("{}")).id();
+    play.handle(id, RunCommand.Handling.DELEGATE, "user:ann", "user:dee", "lead:rev");
+    play.teams(new Teams(List.of(team("ann"), team(lead)), false));
+    assertThat(vote(play, "dee").refusal.isPresent()).isEqualTo(sent == 0);
+    assertThat(play.facts(RunEvent.ApprovalDecided.class)).hasSize(sent);
+    assertThat(play.sent()).hasSize(sent);
   }
 
   private static Teams.Version team(String besideBob) {

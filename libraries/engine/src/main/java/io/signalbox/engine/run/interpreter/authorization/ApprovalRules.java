@@ -7,6 +7,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.agent.ClientTool;
@@ -126,7 +127,9 @@ public final class ApprovalRules {
                     || (keepsRoles && !Owner.isAmong(it, approval.approvers())))
         .filter(
             it ->
-                !Owner.isAmong(it, terms.neverBy())
+                // Only the local administrator can have voted despite an existing bar.
+                (!Owner.isAmong(it, terms.neverBy())
+                        || Owner.isAmong(it, approval.termsOrDefault().neverBy()))
                     && (terms.delegable() || !delegators.contains(it)))
         .filter(it -> !hasLeft(it, approval, approvers, roles.teams()) && !voided.contains(it))
         .distinct()
@@ -170,6 +173,27 @@ public final class ApprovalRules {
     return !Owner.isAmong(voter, approvers)
         && !roles.isEmpty()
         && roles.stream().allMatch(it -> teams.hasLost(voter, it.substring("role:".length())));
+  }
+
+  /**
+   * Returns the roles that a vote records. A vote without any relies on all that are asked, so that
+   * of the local administrator records its own role if it has none of them.
+   */
+  public static Optional<List<String>> rolesOfVote(
+      ApprovalView approval, Principal voter, Teams teams) {
+    return voter.localAdmin() && hasLeft(voter.id(), approval, approval.approvers(), teams)
+        ? Optional.of(List.of("role:" + Role.ADMIN))
+        : approval.rolesOf(voter);
+  }
+
+  /** Refuses a vote or a delegation of this approver that the next revision would void. */
+  public static Optional<Refusal> checkCounts(ApprovalView approval, String approver, Teams teams) {
+    return hasLeft(approver, approval, approval.approvers(), teams)
+        ? notAllowed(
+            "%s has none of the roles %s, so a vote in that name would not count. One of these approvers has to decide."
+                .formatted(approver, String.join(", ", approval.approvers())),
+            "approval-approvers")
+        : Optional.empty();
   }
 
   /**

@@ -15,12 +15,14 @@ import io.signalbox.engine.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.engine.run.interpreter.decision.DecisionContext;
 import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.engine.run.interpreter.task.RejectionGuard;
+import io.signalbox.engine.run.state.ApprovalEventApplier;
 import io.signalbox.engine.run.state.LocalCallHolds;
 import io.signalbox.engine.run.state.TaskExecution;
 import io.signalbox.engine.run.state.TaskState;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.approval.ItemAnswer;
 import io.signalbox.protocol.definition.CallKind;
@@ -72,12 +74,7 @@ public record ApprovalVoteHandler(
                   .or(() -> checkRepaired(open, vote))
                   .or(() -> ApprovalRules.checkOffered(approval, vote))
                   .or(() -> checkEditedArguments(open, vote));
-          if (refusal.isPresent()) {
-            return refusal;
-          }
-          vote(open, vote);
-          context.schedule(open.execution().id());
-          return Optional.empty();
+          return refusal.or(() -> vote(open, vote));
         });
   }
 
@@ -284,7 +281,8 @@ public record ApprovalVoteHandler(
         errors.isEmpty() ? new RejectionGuard(context).checkEdit(approval, data) : errors);
   }
 
-  private void vote(OpenApproval open, RunInput.Decided decided) {
+  /** Records the vote, unless it is an approval that would be void at once. */
+  private Optional<Refusal> vote(OpenApproval open, RunInput.Decided decided) {
     ApprovalView approval = open.approval();
     // Identical arguments are not an edit, so earlier votes still count.
     Optional<JsonNode> changed =
@@ -302,14 +300,27 @@ public record ApprovalVoteHandler(
             decided.via(),
             isApprover ? Optional.empty() : ApprovalRules.delegator(approval, voter),
             changed.flatMap(it -> new RejectionGuard(context).findReturnedEdits(approval, it)),
-            approval.rolesOf(voter),
+            ApprovalRules.rolesOfVote(approval, voter, teams()),
             decided.earlierCall(),
             answersOf(approval, decided));
     long before = changed.isPresent() ? 0 : approval.approvals();
     boolean settled = vote.decision().equals("reject") || before + 1 >= approval.quorum();
-    context.record(
+    var event =
         new RunEvent.ApprovalDecided(
-            open.execution().id(), open.execution().task(), approval.id(), vote, settled, changed));
+            open.execution().id(), open.execution().task(), approval.id(), vote, settled, changed);
+    Optional<Refusal> refusal =
+        ApprovalRules.checkCounts(
+                ApprovalEventApplier.apply(approval, event), vote.approver(), teams())
+            .filter(_ -> vote.decision().equals("approve"));
+    if (refusal.isEmpty()) {
+      context.record(event);
+      context.schedule(open.execution().id());
+    }
+    return refusal;
+  }
+
+  private Teams teams() {
+    return context.rules().accessRules().roles().teams();
   }
 
   // Claiming and delegating
@@ -379,7 +390,9 @@ public record ApprovalVoteHandler(
       return Optional.of(
           new Refusal.NotAllowed(to + " may not decide on this request.", "approval-four-eyes"));
     }
-    Optional<Refusal> refusal = ApprovalRules.checkMayDecide(approval, action.by(), context.now());
+    Optional<Refusal> refusal =
+        ApprovalRules.checkMayDecide(approval, action.by(), context.now())
+            .or(() -> ApprovalRules.checkCounts(approval, action.by().id(), teams()));
     if (refusal.isEmpty()
         && approval.delegated().size() >= context.bounds().limits().delegations()) {
       String detail = "This approval has been delegated too often.";
