@@ -9,14 +9,17 @@ import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.WorkflowError;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A task as its starters and workers see it.
  *
  * @param error the reason for a fault, or else for the latest failed attempt
  * @param errorCode the stable code of a fault, a skip or a replacement
+ * @param waitingFor first the waits that a person has to end
  * @param lease present only if the caller holds the lease
  */
 record TaskView(
@@ -31,6 +34,7 @@ record TaskView(
     Optional<String> errorCode,
     List<RunView.WaitingFor> waitingFor,
     Optional<Lease> lease) {
+  private static final Set<String> WAITS_FOR_PEOPLE = Set.of("approval", "outcome", "connection");
 
   /** A lease, and the path that takes the place of {@code /jobs/NAME} while it lasts. */
   record Lease(String id, String path) {}
@@ -49,7 +53,9 @@ record TaskView(
             .flatMap(WorkflowError::detail)
             .or(() -> run.lease().flatMap(JobLeaseView::error)),
         run.error().flatMap(it -> it.errorCode().asField()),
-        run.waitingFor(),
+        run.waitingFor().stream()
+            .sorted(Comparator.comparing(it -> !WAITS_FOR_PEOPLE.contains(it.kind())))
+            .toList(),
         held.map(it -> new Lease(it.id(), it.path())));
   }
 

@@ -265,7 +265,9 @@ public final class RunDiagnoser {
         }
       }
       waits.sort(
-          Comparator.comparing((Wait it) -> !it.stuck()).thenComparingLong(it -> it.cause().seq()));
+          Comparator.comparing((Wait it) -> !it.stuck())
+              .thenComparing(it -> it.cause().kind() != Kind.APPROVAL)
+              .thenComparingLong(it -> it.cause().seq()));
       // A queued write only follows from another wait, which has the remedy.
       waits.addAll(queued);
       return waits;

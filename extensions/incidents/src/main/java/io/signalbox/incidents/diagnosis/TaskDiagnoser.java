@@ -33,10 +33,7 @@ final class TaskDiagnoser {
             .stream()
             .toList();
     if (history.faulted.isPresent() && !failure.isEmpty()) {
-      String retry =
-          "Correct the function or its worker, then run `signalbox runs retry %s`. The task keeps the results of its calls."
-              .formatted(run);
-      return Optional.of(RunDiagnoser.diagnosis(State.FAILED, failure, retry));
+      return Optional.of(diagnoseFault(run, history, failure.getFirst()));
     }
     if (history.findUnfinishedJob().isPresent()) {
       long seq = history.findUnfinishedJob().get().seq();
@@ -61,6 +58,27 @@ final class TaskDiagnoser {
         yield Optional.of(RunDiagnoser.diagnosis(State.WAITING, List.of(cause), START_WORKER));
       }
     };
+  }
+
+  /** The gateway does not know what the function has caught, but only how its last call ended. */
+  private static RunDiagnosis diagnoseFault(String run, DiagnosisHistory history, Cause failure) {
+    Optional<TaskRecord> rejected =
+        history
+            .findLast(it -> it.hasApproval("rejected"))
+            .filter(it -> history.hasEndedByRejection() && it.result().isEmpty());
+    if (rejected.isEmpty()) {
+      String retry =
+          "Correct the function or its worker, then run `signalbox runs retry %s`. The task keeps the results of its calls."
+              .formatted(run);
+      return RunDiagnoser.diagnosis(State.FAILED, List.of(failure), retry);
+    }
+    TaskRecord call = rejected.get();
+    long seq = call.last(RunEvent.ApprovalDecided.class).map(it -> it.seq()).orElse(failure.seq());
+    var cause = new Cause(call.task, seq, Kind.APPROVAL_REJECTED, DiagnosisMessages.rejected(call));
+    String next =
+        "The task's last call was rejected, and a retry gets the same rejection. If the task should go on without that call, make the function handle the rejection, then run `signalbox runs retry %s`."
+            .formatted(run);
+    return RunDiagnoser.diagnosis(State.FAILED, List.of(cause, failure), next);
   }
 
   private static Cause describe(RunEvent.JobAttemptFailed failure, long seq) {

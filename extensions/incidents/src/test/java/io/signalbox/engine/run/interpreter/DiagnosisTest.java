@@ -331,6 +331,27 @@ class DiagnosisTest {
   }
 
   @Test
+  void anApprovalIsNamedBeforeAnOlderWaitThatNeedsNoPerson() {
+    RunSimulator play =
+        RunSimulator.of(
+                """
+                - both:
+                    fork:
+                      branches:
+                        - pause: {wait: PT1H}
+                        - later:
+                            do:
+                              - pause: {wait: PT1M}
+                              - ask: {call: approval, with: {title: Ship, approvers: ['user:bob']}}
+                """)
+            .start("{}");
+    assertThat(of(play).next()).startsWith("No action is needed");
+    RunDiagnosis found = of(play.pass(Duration.ofMinutes(1)));
+    assertThat(found.causes()).map(Cause::kind).containsExactly(Kind.APPROVAL, Kind.TIMER);
+    assertThat(found.next()).isEqualTo("One of the approvers has to decide.");
+  }
+
+  @Test
   void aRequestThatExcludesItsEditorSaysWhatToDo() {
     RunSimulator play = startForTeam(refunding(Optional.of("support")).safeDefaults());
     play.decide(openApproval(play), "approve", "user:fiona", "finance");
