@@ -134,8 +134,10 @@ final class RepairCommand extends ServerCommand {
     }
     out.printFields(
         preview,
-        "Checked %s of {total} runs, and sent nothing. {excluded} others are not covered.",
-        preview.path("runs").size());
+        "Checked %s of {total} %s, and sent nothing. {excluded} %s not covered.",
+        preview.path("runs").size(),
+        preview.path("total").asLong() == 1 ? "run" : "runs",
+        preview.path("excluded").asLong() == 1 ? "other is" : "others are");
     if (!preview.path("compared").asBoolean(true)) {
       out.println("Some later runs were not searched for equal writes.");
     }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Plays the starters and workers of tasks over HTTP, as the SDKs do. */
 class TasksJourney {
   private static final StubOpenAiModel MODEL = StubOpenAiModel.open();
+  private static final String FAILED = "{report: failed, error: Raised, permanent: true}";
 
   @RegisterExtension
   static final LiveGateway GATEWAY =
@@ -66,8 +67,11 @@ class TasksJourney {
   }
 
   private JsonNode claimNext() throws Exception {
-    return Eventually.get(
-        "a task is ready", () -> claim(worker, "waitSeconds: 2"), JsonNode::isObject);
+    return claimNextAs(worker);
+  }
+
+  private JsonNode claimNextAs(Client by) throws Exception {
+    return Eventually.get("a task is ready", () -> claim(by, "waitSeconds: 2"), JsonNode::isObject);
   }
 
   private JsonNode report(Client by, JsonNode task, String body) throws Exception {
@@ -115,6 +119,72 @@ class TasksJourney {
     assertThat(start(web, "input: other").problem(409).path("code").asText())
         .isEqualTo("job_in_use");
     assertThat(paid).hasValue(1);
+  }
+
+  @Test
+  void theLocalAdministratorApprovesForALeadAndAChangedCallNamesItsApprovalFirst()
+      throws Exception {
+    JsonNode first = startWithLead();
+    String run = first.path("run").asText();
+    requestCredit(first, 5);
+    report(web, first, "{report: stopped}");
+    crews.decide(run, "approve", "yes");
+    admin.waiting(run, "caller");
+
+    requestCredit(claimNextAs(web), 7);
+    JsonNode waits = admin.waiting(run, "approval").path("waitingFor");
+    assertThat(waits.findValuesAsText("kind")).containsExactly("caller", "approval");
+    assertThat(web.get("/v1/tasks/" + name).json().path("waitingFor").findValuesAsText("kind"))
+        .containsExactly("approval", "caller");
+    Eventually.get("the approval is named", () -> why(run), it -> it.contains("has to decide"));
+  }
+
+  @Test
+  void aTaskThatFailsAtARejectionSaysSo() throws Exception {
+    JsonNode first = startWithLead();
+    String run = first.path("run").asText();
+    requestCredit(first, 5);
+    crews.decide(run, "reject", "too much");
+    report(web, first, FAILED);
+    admin.ended(run);
+    JsonNode diagnosis = admin.get("/v1/runs/" + run + "/diagnosis").expect(200).json();
+    assertThat(diagnosis.at("/causes/0/why").asText()).contains("user:admin rejected", "too much");
+    assertThat(why(run)).contains("a retry gets the same rejection");
+    admin.post("/v1/runs/" + run + "/retry", "{}").expect(202);
+    assertThat(requestCredit(claimNextAs(web), 5).toString()).contains("too much");
+  }
+
+  @Test
+  void theFailedRepairOfATaskSuggestsNoMigration() throws Exception {
+    JsonNode first = start(web, "claim: true").expect(200).json();
+    report(web, first, FAILED);
+    String repair = "/v1/problems/" + problem("task_failed").path("id").asText() + "/repair";
+    assertThat(why(first.path("run").asText())).startsWith("Correct the function");
+    admin.post(repair, "{}").expect(202);
+    report(worker, claimNext(), FAILED);
+    String stopped =
+        Eventually.get(
+            "the repair stops",
+            () -> admin.get(repair).json().path("detail").asText(),
+            it -> it.contains("The failure has returned"));
+    assertThat(stopped).contains("task's function").doesNotContain("--migrate");
+  }
+
+  private JsonNode startWithLead() throws Exception {
+    crews.put("teams/" + name, "{leads: ['user:lead-%s'], models: ['*']}".formatted(name));
+    return start(web, "claim: true, leaseSeconds: 600").expect(200).json();
+  }
+
+  /** Requests the call of a protected function that the team's lead has to approve. */
+  private JsonNode requestCredit(JsonNode task, int cents) throws Exception {
+    String call =
+        "{jsonrpc: '2.0', id: '%s', method: tools/call, params: {name: credit, arguments: {cents: %d}, _meta: {io.signalbox/key: null, io.signalbox/stableId: true, io.signalbox/action: {approval: {approvers: ['role:owner:lead']}}}}}"
+            .formatted(UUID.randomUUID(), cents);
+    String path = task.at("/lease/path").asText() + "/mcp?hold=1";
+    String process = task.at("/lease/id").asText();
+    JsonNode answer = web.post(path, call, "Signalbox-Process", process).expect(200).json();
+    assertThat(answer.has("result")).as("%s", answer).isTrue();
+    return answer;
   }
 
   @Test

@@ -177,9 +177,13 @@ public record ApiCall(
         noteReading(owner, kind, id);
       }
     } else if (level.allows(AccessLevel.READ)) {
+      String contact =
+          owner.isPerson()
+              ? "its owner"
+              : owner.team().map("a lead of the team "::concat).orElse("an administrator");
       throw ProblemException.notOwner(
-          "The %s %s belongs to %s. You may read it, but not make this change. Ask its owner."
-              .formatted(kind, id, owner.principal()));
+          "The %s %s belongs to %s. You may read it, but not make this change. Ask %s."
+              .formatted(kind, id, owner.principal(), contact));
     } else {
       throw missing.get();
     }

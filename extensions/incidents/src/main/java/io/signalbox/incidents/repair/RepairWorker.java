@@ -14,6 +14,7 @@ import io.signalbox.incidents.repair.Repair.State;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.outage.NodeClock;
+import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunReply;
@@ -129,7 +130,7 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
     List<RunWork.Doubt> doubts =
         mayResend && run.status() == RunStatus.WAITING ? findDoubts(id) : List.of();
     if (!doubts.isEmpty()) {
-      onDoubts(item, id, doubts);
+      onDoubts(item, run, doubts);
     } else if (isUndoneSince(run, item)) {
       settle(item, State.REPAIRED, "");
     } else if (run.status() == RunStatus.FAULTED) {
@@ -137,7 +138,7 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
       if (item.fault().orElse(fault).at().equals(fault.at())) {
         retry(item, id, fault);
       } else {
-        onFailed(item, item.fault().orElseThrow(), fault);
+        onFailed(item, run, item.fault().orElseThrow(), fault);
       }
     } else if (item.fault().isEmpty() || run.status() == RunStatus.CANCELLED) {
       settle(item, State.SKIPPED, "The run is " + run.status().text() + " by now.");
@@ -160,12 +161,12 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
             .isPresent();
   }
 
-  private void onDoubts(RepairStore.Item item, RunId run, List<RunWork.Doubt> doubts) {
+  private void onDoubts(RepairStore.Item item, RunView run, List<RunWork.Doubt> doubts) {
     Fault fault = Fault.of(doubts);
     if (item.fault().isEmpty()) {
-      resend(item, run, doubts, fault);
+      resend(item, new RunId(repair.tenant(), item.run()), doubts, fault);
     } else if (fault.at().isAfter(item.fault().get().at())) {
-      onFailed(item, item.fault().get(), fault);
+      onFailed(item, run, item.fault().get(), fault);
     } else if (isOlder(item, RESEND_TIMEOUT)) {
       settle(item, State.SKIPPED, "Its call still waits, and was not sent again. Repair again.");
     }
@@ -255,11 +256,15 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
     }
   }
 
-  private void onFailed(RepairStore.Item item, Fault before, Fault now) {
+  private void onFailed(RepairStore.Item item, RunView run, Fault before, Fault now) {
     // The stop is stored first, so that a crash cannot let the repair go on.
     if (now.error().equals(before.error()) && now.task().equals(before.task())) {
-      stop(
-          "The failure has returned. Remove its cause, and repair again. If a newer version of the workflow corrects it, migrate the runs to that version (--migrate).");
+      // A task's code is in its workers, so it has no version to migrate to.
+      String remedy =
+          run.labels().containsKey(ReservedLabels.TASK)
+              ? "Correct the task's function or its worker, and repair again."
+              : "Remove its cause, and repair again. If a newer version of the workflow corrects it, migrate the runs to that version (--migrate).";
+      stop("The failure has returned. " + remedy);
     } else if (count(State.FAILED) >= count(State.REPAIRED)) {
       stop("More runs have failed in another way than were repaired.");
     }
