@@ -255,7 +255,7 @@ class DatabaseCopyJourney {
         Client client = client(node);
         assertThat(findCopyState(client).orElseThrow().toString())
             .as("a copy of a resumed copy is frozen")
-            .contains("Its original was a resumed copy");
+            .contains("no earlier restore has left work in doubt");
         // A node of release 0.7 could still join, and would send the writes that are in doubt.
         assertThat(client.post(RESUME, "{}").problem(409).toString()).contains("upgrade finalize");
         client.post("/v1/cluster/upgrade/finalize", "{}").expect(200);

@@ -60,10 +60,7 @@ public final class NodeRegistry implements AutoCloseable {
       with founding as materialized (select found_cluster(?) as is_founder),
       marked as (
         insert into database_copy (reason)
-        select reason || coalesce((select ' Its original was a resumed copy, so resume this one even if nothing was lost.'
-            || ' A release can send the writes that the earlier restore left in doubt.'
-            from database_copy where resumed_at is not null), '')
-        from founding, cast(? as text) reason where is_founder and reason <> ''
+        select reason from founding, cast(? as text) reason where is_founder and reason <> ''
           and not exists (select from database_copy where resumed_at is null
             and found_at > all (select seen_at from cluster_node where incarnation <> ?))
         on conflict do nothing)

@@ -25,7 +25,7 @@ public final class CopyFreeze implements Extension {
   public static final String FREEZE_ID = "database-copy";
 
   public static final String REMEDY =
-      "Leave it frozen while the original is in use. If it replaces the original, run `signalbox server resume`, which starts new work and repeats no write of an earlier run. Only if no data was lost, as after a synchronous failover, send everything with `signalbox resources delete freeze database-copy`.";
+      "Leave it frozen while the original is in use. If it replaces the original, run `signalbox server resume`, which starts new work and repeats no write of an earlier run. Only if no data was lost, as after a synchronous failover, and no earlier restore has left work in doubt, send everything with `signalbox resources delete freeze database-copy`.";
 
   private static final ExtensionId<CopyFreeze> ID =
       new ExtensionId<>() {
