@@ -32,7 +32,9 @@ public final class DatabaseOutage implements Extension {
         @Override
         public DatabaseOutage createExtension(ActorSystem<?> system) {
           return new DatabaseOutage(
-              OutageSettings.from(system.settings().config()), System::nanoTime);
+              OutageSettings.from(system.settings().config()),
+              System::nanoTime,
+              RunningTime.SOURCE);
         }
       };
 
@@ -42,9 +44,13 @@ public final class DatabaseOutage implements Extension {
   private final OutageDetector detector;
 
   public DatabaseOutage(OutageSettings settings, LongSupplier nanoTime) {
+    this(settings, nanoTime, nanoTime);
+  }
+
+  private DatabaseOutage(OutageSettings settings, LongSupplier nanoTime, LongSupplier runningTime) {
     this.settings = settings;
     this.nanoTime = nanoTime;
-    this.detector = new OutageDetector(nanoTime);
+    this.detector = new OutageDetector(nanoTime, runningTime);
   }
 
   public static DatabaseOutage of(ActorSystem<?> system) {

@@ -13,8 +13,8 @@ import java.util.function.LongSupplier;
 /**
  * Decides from the work on each path to the database whether the database is away. A path is down
  * from a failed commit, or from work that has made no progress for too long, until work on the same
- * path succeeds. The patience grows with the recent delays, so a busy node is not taken for an
- * outage. Thread-safe.
+ * path succeeds. The patience grows with the recent delays and is not used up by a pause of the
+ * process, so a busy node is not taken for an outage. Thread-safe.
  */
 public final class OutageDetector {
   private static final long MIN_PATIENCE = Duration.ofSeconds(2).toNanos();
@@ -53,7 +53,11 @@ public final class OutageDetector {
   }
 
   /** The start of the first work since the last success, and whether the path is down already. */
-  private record Doubt(long sinceNanos, boolean isDown) {}
+  private record Doubt(long sinceNanos, long sinceRunningNanos, boolean isDown) {
+    Doubt withDown(boolean down) {
+      return new Doubt(sinceNanos, sinceRunningNanos, down);
+    }
+  }
 
   /** The longest recent delay of work that succeeded. */
   private record Delay(long nanos, long atNanos) {}
@@ -70,12 +74,19 @@ public final class OutageDetector {
   }
 
   private final LongSupplier nanoTime;
+  private final LongSupplier runningTime;
   private final Map<Path, Progress> paths = Maps.toMap(EnumSet.allOf(Path.class), Progress::new);
   private final AtomicBoolean isDiskFull = new AtomicBoolean();
   private volatile Delay delay;
 
+  /** Creates a detector that knows nothing of the pauses of its process. */
   public OutageDetector(LongSupplier nanoTime) {
+    this(nanoTime, nanoTime);
+  }
+
+  OutageDetector(LongSupplier nanoTime, LongSupplier runningTime) {
     this.nanoTime = nanoTime;
+    this.runningTime = runningTime;
     this.delay = new Delay(0, nanoTime.getAsLong());
   }
 
@@ -100,7 +111,7 @@ public final class OutageDetector {
     long now = nanoTime.getAsLong();
     Progress progress = progressOf(path);
     progress.pending++;
-    progress.doubt = progress.doubt.or(() -> Optional.of(new Doubt(now, false)));
+    progress.doubt = progress.doubt.or(() -> doubtFrom(now));
     return now;
   }
 
@@ -110,8 +121,7 @@ public final class OutageDetector {
     Progress progress = progressOf(path);
     progress.pending--;
     if (!hasSucceeded) {
-      progress.doubt =
-          progress.doubt.map(it -> new Doubt(it.sinceNanos(), !path.toleratesFailures()));
+      progress.doubt = progress.doubt.map(it -> it.withDown(!path.toleratesFailures()));
       return;
     }
     progress.successes++;
@@ -123,7 +133,7 @@ public final class OutageDetector {
       long counted = Math.min(taken, MAX_PATIENCE / PATIENCE_PER_DELAY);
       delay = new Delay(Math.max(counted, recentDelay(now)), now);
     }
-    progress.doubt = progress.pending == 0 ? Optional.empty() : Optional.of(new Doubt(now, false));
+    progress.doubt = progress.pending == 0 ? Optional.empty() : doubtFrom(now);
   }
 
   /** Returns how often work on a path has succeeded. */
@@ -147,7 +157,7 @@ public final class OutageDetector {
       if (doubt.isPresent()) {
         long age = Math.max(0, now - doubt.get().sinceNanos());
         if (age > longest
-            && (doubt.get().isDown() || (age >= MIN_PATIENCE && age >= patience(now)))) {
+            && (doubt.get().isDown() || (age >= MIN_PATIENCE && isLate(doubt.get(), now)))) {
           longest = age;
           symptom = progress.path.symptom;
         }
@@ -185,6 +195,14 @@ public final class OutageDetector {
 
   private Progress progressOf(Path path) {
     return Objects.requireNonNull(paths.get(path));
+  }
+
+  private Optional<Doubt> doubtFrom(long now) {
+    return Optional.of(new Doubt(now, runningTime.getAsLong(), false));
+  }
+
+  private boolean isLate(Doubt doubt, long now) {
+    return runningTime.getAsLong() - doubt.sinceRunningNanos() >= patience(now);
   }
 
   private long patience(long now) {

@@ -44,6 +44,23 @@ class OutageDetectorTest {
   }
 
   @Test
+  void aPauseOfTheNodeStartsNoOutageButCountsInTheLengthOfOne() {
+    RunningTime running = new RunningTime(() -> millis * 1_000_000);
+    OutageDetector paused = new OutageDetector(() -> millis * 1_000_000, running);
+    var _ = paused.begin(Path.POOL);
+
+    millis += 60_000;
+    assertThat(paused.outage()).as("before the clock's own thread has woken").isEmpty();
+    for (int tick = 0; tick < 15; tick++) {
+      running.tick();
+      assertThat(paused.outage()).isEmpty();
+      millis += 100;
+    }
+
+    assertThat(paused.outage().orElseThrow().duration()).hasMillis(61_500);
+  }
+
+  @Test
   void aPoolIsDownOnlyIfItServesNobody() {
     long unlucky = detector.begin(Path.POOL);
     for (int i = 0; i < 30; i++) {
