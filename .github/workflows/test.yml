@@ -29,7 +29,6 @@ jobs:
       options: --init --privileged --shm-size 1g
     env:
       LANG: C.UTF-8
-      SIGNALBOX_TEST_TIME_FACTOR: 2
     steps:
       - name: Install the tools that the minimal image lacks
         run: |
