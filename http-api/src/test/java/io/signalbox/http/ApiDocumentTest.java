@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.TestHttpServer.Told;
 import io.signalbox.http.core.HttpEndpoint;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -57,7 +58,11 @@ class ApiDocumentTest {
     for (HttpEndpoint route : SERVED) {
       String line = route.method() + " " + route.pattern();
       String path = PARAMETER.matcher(route.pattern()).replaceAll("none");
-      Told told = TestHttpServer.with(route.method(), path, "{}");
+      Told told =
+          TestHttpServer.send(
+              TestHttpServer.toImpatientServer(path)
+                  .method(route.method(), BodyPublishers.ofString("{}"))
+                  .header("Content-Type", "application/json"));
       assertThat(told.status()).as(line).isNotEqualTo(405);
       assertThat(told.body().path("detail").asText())
           .as(line)

@@ -171,8 +171,9 @@ class RequestsTest {
 
   @Test
   void aCatalogThatDoesNotAnswerIs503() {
+    HttpRequest.Builder request = TestHttpServer.toImpatientServer("/v1/tools");
     TestHttpServer.WORLD.awake = false;
-    Told told = TestHttpServer.get("/v1/tools");
+    Told told = TestHttpServer.send(request);
     TestHttpServer.WORLD.awake = true;
     assertThat(told.status()).isEqualTo(503);
     assertThat(told.header("Retry-After")).isEqualTo("2");

@@ -46,6 +46,9 @@ import org.apache.pekko.cluster.typed.Subscribe;
 
 /** A real server on a free loopback port, shared by all tests of this JVM, and a client for it. */
 final class TestHttpServer {
+  /** Outlasts a pause of the JVM, and the loading of classes for the first request of a kind. */
+  private static final long TIMEOUT_SECONDS = TestTime.scale(20);
+
   private static final Config CONFIG =
       ConfigFactory.parseString(
               """
@@ -54,11 +57,12 @@ final class TestHttpServer {
               pekko.cluster.jmx.enabled = off
               pekko.cluster.roles = [api]
               pekko.loglevel = WARNING
+              pekko.io.tcp.register-timeout = %1$ds
               signalbox.http {
                 port = 0
-                ask-timeout = 1s
+                ask-timeout = %1$ds
                 wait-limit = 3s
-                call-timeout = 1s
+                call-timeout = %1$ds
                 heartbeat = 400ms
                 min-poll-interval = 20ms
                 max-poll-interval = 60ms
@@ -68,7 +72,8 @@ final class TestHttpServer {
                   billing { type = standard, secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw" }
                 }
               }
-              """)
+              """
+                  .formatted(TIMEOUT_SECONDS))
           .withFallback(ConfigFactory.load());
 
   static final ActorTestKit KIT = ActorTestKit.create("http", CONFIG);
@@ -138,6 +143,16 @@ final class TestHttpServer {
         List::of);
   }
 
+  /** A second server with short timeouts, which starts when it is first needed. */
+  private static final class ImpatientServer {
+    private static final Config SHORT_TIMEOUTS =
+        ConfigFactory.parseString("signalbox.http { ask-timeout = 1s, call-timeout = 1s }");
+    private static final int PORT =
+        listen(HttpSettings.from(SHORT_TIMEOUTS.withFallback(CONFIG)), dependencies()).port();
+
+    private ImpatientServer() {}
+  }
+
   /** A stand-in for a database that holds nothing. */
   private record EmptyDatabase() implements GatewayRetention {
     private static final Times TIMES = new Times("forever", Map.of(), Map.of());
@@ -185,6 +200,11 @@ final class TestHttpServer {
     return HttpRequest.newBuilder(BASE.resolve(path))
         .timeout(TestTime.scale(Duration.ofSeconds(20)))
         .header("Authorization", "Bearer admin-key");
+  }
+
+  /** Builds a request that the fakes may never answer. Its test must accept a timeout. */
+  static HttpRequest.Builder toImpatientServer(String path) {
+    return to(path).uri(URI.create("http://127.0.0.1:" + ImpatientServer.PORT).resolve(path));
   }
 
   static Told get(String path) {
