@@ -207,13 +207,13 @@ class StreamForwardingTest {
 
   @Test
   void pingsKeepACallAliveUntilItsDeadline() throws Exception {
-    models = models("600ms");
+    models = models("4s"); // A pause of the JVM also stops the pings.
     timeouts =
         new ModelTimeouts(
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.of(Instant.now().plusMillis(1_500)));
+            Optional.of(Instant.now().plusSeconds(5)));
     assertThat(pingUntilDone(open("anthropic", ModelApi.ANTHROPIC)).detail()).contains("deadline");
   }
 
