@@ -23,11 +23,13 @@ import java.util.Optional;
 /**
  * Preserves the difference between an absent JSON value and JSON {@code null}, both in storage and
  * between nodes. Without this module, an absent {@code Optional<JsonNode>} is read back as a
- * present null. The module also preserves all digits of numbers in such values.
+ * present null. The module also preserves all digits of numbers in such values, and writes
+ * unordered sets in one order.
  */
 public final class JsonModule extends SimpleModule {
   public JsonModule() {
     super("signalbox");
+    UnorderedSetSerializer.ALL.forEach(this::addSerializer);
   }
 
   @Override
