@@ -155,6 +155,51 @@ class TasksJourney {
   }
 
   @Test
+  void aTaskWithoutAWorkerStillNamesItsOpenApproval() throws Exception {
+    JsonNode first = startWithLead();
+    String run = first.path("run").asText();
+    requestCredit(first, 5);
+    requestCredit(first, 7);
+    report(web, first, "{report: stopped}");
+
+    Eventually.get("a worker is missed", () -> why(run), it -> it.contains("Start a worker"));
+    assertThat(why(run)).contains("One of the approvers has to decide.");
+  }
+
+  @Test
+  void theAdviceAfterAFailedProtectedFunctionWorks() throws Exception {
+    JsonNode first = startWithLead();
+    String run = first.path("run").asText();
+    UUID id = UUID.randomUUID();
+    requestCredit(first, 5, id);
+    crews.decide(run, "approve", "yes");
+    JsonNode lease =
+        Eventually.get(
+            "the function may run",
+            () -> requestCredit(first, 5, id).findPath("lease"),
+            it -> !it.isMissingNode());
+    String failure =
+        "method: signalbox/report, params: {lease: %s, error: capped}".formatted(lease);
+    Eventually.get(
+        "the report is recorded",
+        () -> callMcp(first, id, failure),
+        it -> !it.at("/result/pending").asBoolean());
+    Eventually.get(
+        "the call fails",
+        () -> requestCredit(first, 5, id).toString(),
+        it -> it.contains("capped"));
+    report(web, first, FAILED);
+    admin.ended(run);
+
+    assertThat(why(run)).contains("a retry gets the same failure", "call again");
+    admin.post("/v1/runs/" + run + "/retry", "{}").expect(202);
+    JsonNode second = claimNextAs(web);
+    assertThat(requestCredit(second, 5).toString()).contains("capped");
+    assertThat(requestCredit(second, 5).toString()).doesNotContain("capped");
+    admin.waiting(run, "approval");
+  }
+
+  @Test
   void theFailedRepairOfATaskSuggestsNoMigration() throws Exception {
     JsonNode first = start(web, "claim: true").expect(200).json();
     report(web, first, FAILED);
@@ -177,9 +222,18 @@ class TasksJourney {
 
   /** Requests the call of a protected function that the team's lead has to approve. */
   private JsonNode requestCredit(JsonNode task, int cents) throws Exception {
+    return requestCredit(task, cents, UUID.randomUUID());
+  }
+
+  private JsonNode requestCredit(JsonNode task, int cents, UUID id) throws Exception {
     String call =
-        "{jsonrpc: '2.0', id: '%s', method: tools/call, params: {name: credit, arguments: {cents: %d}, _meta: {io.signalbox/key: null, io.signalbox/stableId: true, io.signalbox/action: {approval: {approvers: ['role:owner:lead']}}}}}"
-            .formatted(UUID.randomUUID(), cents);
+        "method: tools/call, params: {name: credit, arguments: {cents: %d}, _meta: {io.signalbox/key: null, io.signalbox/stableId: true, io.signalbox/action: {approval: {approvers: ['role:owner:lead']}}}}"
+            .formatted(cents);
+    return callMcp(task, id, call);
+  }
+
+  private JsonNode callMcp(JsonNode task, UUID id, String fields) throws Exception {
+    String call = "{jsonrpc: '2.0', id: '%s', %s}".formatted(id, fields);
     String path = task.at("/lease/path").asText() + "/mcp?hold=1";
     String process = task.at("/lease/id").asText();
     JsonNode answer = web.post(path, call, "Signalbox-Process", process).expect(200).json();

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 
 /** Explains why a run failed or what it waits for. */
 public final class RunDiagnoser {
-  private static final int MAX_CAUSES = 10;
+  static final int MAX_CAUSES = 10;
 
   private RunDiagnoser() {}
 
@@ -44,7 +44,7 @@ public final class RunDiagnoser {
   public static RunDiagnosis diagnose(
       String run, DiagnosisHistory history, JsonNode definition, Alike similar, Instant now) {
     Optional<RunDiagnosis> ofWholeRun =
-        diagnoseQueued(history).or(() -> TaskDiagnoser.diagnose(run, history));
+        diagnoseQueued(history).or(() -> TaskDiagnoser.diagnose(run, history, now));
     if (ofWholeRun.isPresent()) {
       return ofWholeRun.get();
     }

@@ -1,12 +1,16 @@
 package io.signalbox.incidents.diagnosis;
 
+import io.signalbox.incidents.diagnosis.RunDiagnoser.WaitAnalyzer;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Cause;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Kind;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.State;
 import io.signalbox.protocol.job.JobLeaseView;
+import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.RunEvent;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Explains a task that is held up by its workers, and not by one of its calls. It is pure. */
 final class TaskDiagnoser {
@@ -15,7 +19,7 @@ final class TaskDiagnoser {
 
   private TaskDiagnoser() {}
 
-  static Optional<RunDiagnosis> diagnose(String run, DiagnosisHistory history) {
+  static Optional<RunDiagnosis> diagnose(String run, DiagnosisHistory history, Instant now) {
     Optional<JobLeaseView> lease = history.lease();
     if (lease.isEmpty()) {
       return Optional.empty();
@@ -35,6 +39,31 @@ final class TaskDiagnoser {
     if (history.faulted.isPresent() && !failure.isEmpty()) {
       return Optional.of(diagnoseFault(run, history, failure.getFirst()));
     }
+    return diagnoseWorkers(history, lease.get(), failure)
+        .map(it -> addQuestions(it, WaitAnalyzer.analyze(run, history, now)));
+  }
+
+  /** Adds the calls that need a person, who can answer before a worker comes. */
+  private static RunDiagnosis addQuestions(RunDiagnosis ofWorkers, List<WaitAnalyzer.Wait> waits) {
+    List<Finding> questions =
+        waits.stream()
+            .filter(it -> !it.cause().task().isEmpty())
+            .filter(it -> it.stuck() || it.cause().kind() == Kind.APPROVAL)
+            .map(WaitAnalyzer.Wait::toFinding)
+            .toList();
+    if (questions.isEmpty()) {
+      return ofWorkers;
+    }
+    var causes = Stream.concat(ofWorkers.causes().stream(), questions.stream().map(Finding::cause));
+    return RunDiagnoser.diagnosis(
+        ofWorkers.state(),
+        causes.limit(RunDiagnoser.MAX_CAUSES).toList(),
+        "One of the task's calls needs a person too. %s %s"
+            .formatted(questions.getFirst().remedy(), ofWorkers.next()));
+  }
+
+  private static Optional<RunDiagnosis> diagnoseWorkers(
+      DiagnosisHistory history, JobLeaseView lease, List<Cause> failure) {
     if (history.findUnfinishedJob().isPresent()) {
       long seq = history.findUnfinishedJob().get().seq();
       var cause = new Cause("", seq, Kind.SUSPENDED, "no worker has claimed the task");
@@ -43,7 +72,7 @@ final class TaskDiagnoser {
     if (history.stopped.isPresent()) {
       return Optional.empty();
     }
-    return switch (lease.get().stage()) {
+    return switch (lease.stage()) {
       case LEASED, WAITING -> Optional.empty();
       case DELAYED ->
           Optional.of(
@@ -51,7 +80,7 @@ final class TaskDiagnoser {
                   State.WAITING,
                   failure,
                   "A worker tries again at %s. Correct the cause if it will not pass by itself."
-                      .formatted(lease.get().until().orElseThrow())));
+                      .formatted(lease.until().orElseThrow())));
       case READY -> {
         long seq = history.events().reduce((_, later) -> later).orElseThrow().seq();
         var cause = new Cause("", seq, Kind.OTHER, "the task is ready, and waits for a worker");
@@ -67,9 +96,18 @@ final class TaskDiagnoser {
             .findLast(it -> it.hasApproval("rejected"))
             .filter(it -> history.hasEndedByRejection() && it.result().isEmpty());
     if (rejected.isEmpty()) {
+      boolean replaysFailure =
+          history
+              .findLast(it -> it.call.isPresent())
+              .filter(it -> it.isIn(CallState.FAILED))
+              .flatMap(it -> it.last(RunEvent.CallLeased.class))
+              .isPresent();
       String retry =
-          "Correct the function or its worker, then run `signalbox runs retry %s`. The task keeps the results of its calls."
-              .formatted(run);
+          replaysFailure
+              ? "The task's last call of a protected function failed, and a retry gets the same failure. Correct the cause, and make the task catch the failure and call again. Then run `signalbox runs retry %s`."
+                  .formatted(run)
+              : "Correct the function or its worker, then run `signalbox runs retry %s`. The task keeps the results of its calls."
+                  .formatted(run);
       return RunDiagnoser.diagnosis(State.FAILED, List.of(failure), retry);
     }
     TaskRecord call = rejected.get();
