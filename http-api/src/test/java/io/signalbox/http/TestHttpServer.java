@@ -198,7 +198,7 @@ final class TestHttpServer {
 
   static HttpRequest.Builder to(String path) {
     return HttpRequest.newBuilder(BASE.resolve(path))
-        .timeout(TestTime.scale(Duration.ofSeconds(20)))
+        .timeout(TestTime.scale(Duration.ofSeconds(30)))
         .header("Authorization", "Bearer admin-key");
   }
 

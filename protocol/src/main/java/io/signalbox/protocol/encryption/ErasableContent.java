@@ -18,7 +18,7 @@ import java.lang.annotation.Target;
 @JsonSerialize(using = ContentTextCodec.Serializer.class)
 @JsonDeserialize(using = ContentTextCodec.Deserializer.class)
 public @interface ErasableContent {
-  /** Marks the strings inside an {@code Optional} or {@code Map} as content. */
+  /** Marks the strings inside an {@code Optional} or {@code Map} as content, but not a set. */
   @Retention(RetentionPolicy.RUNTIME)
   @Target({ElementType.FIELD, ElementType.METHOD, ElementType.PARAMETER})
   @JacksonAnnotationsInside

@@ -7,8 +7,7 @@ import java.util.function.LongSupplier;
 
 /**
  * A monotonic clock in nanoseconds that stands still while this process does, such as in a garbage
- * collection. A node that has not listened must not take the silence for the database's.
- * Thread-safe.
+ * collection. Silence during a pause says nothing about the database. Thread-safe.
  */
 final class RunningTime implements LongSupplier {
   private static final Duration TICK = Duration.ofMillis(100);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Explains a task that is held up by its workers, and not by one of its calls. It is pure. */
+/** Explains a task that has failed or is held up by its workers. It is pure. */
 final class TaskDiagnoser {
   private static final String START_WORKER =
       "Start a worker that serves this task's function, with a key of the same team or principal. It then continues the task. Cancel the run if the work is no longer wanted.";
@@ -58,7 +58,7 @@ final class TaskDiagnoser {
     return RunDiagnoser.diagnosis(
         ofWorkers.state(),
         causes.limit(RunDiagnoser.MAX_CAUSES).toList(),
-        "One of the task's calls needs a person too. %s %s"
+        "One of the task's calls needs a person. %s %s"
             .formatted(questions.getFirst().remedy(), ofWorkers.next()));
   }
 
@@ -104,7 +104,7 @@ final class TaskDiagnoser {
               .isPresent();
       String retry =
           replaysFailure
-              ? "The task's last call of a protected function failed, and a retry gets the same failure. Correct the cause, and make the task catch the failure and call again. Then run `signalbox runs retry %s`."
+              ? "The task's last call of a protected function failed, and a retry gets the same failure. If that ended the task, correct the cause, and make the task catch the failure and call again, with a new `key` if the function has one. Otherwise correct the task's function or its worker. Then run `signalbox runs retry %s`."
                   .formatted(run)
               : "Correct the function or its worker, then run `signalbox runs retry %s`. The task keeps the results of its calls."
                   .formatted(run);

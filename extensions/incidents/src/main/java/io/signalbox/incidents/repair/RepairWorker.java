@@ -262,7 +262,7 @@ record RepairWorker(RepairStore store, ContentKeyStore keys, ModuleClients modul
       // A task's code is in its workers, so it has no version to migrate to.
       String remedy =
           run.labels().containsKey(ReservedLabels.TASK)
-              ? "Correct the task's function or its worker, and repair again."
+              ? "Correct the task's function or its worker as `signalbox runs why` advises, and repair again."
               : "Remove its cause, and repair again. If a newer version of the workflow corrects it, migrate the runs to that version (--migrate).";
       stop("The failure has returned. " + remedy);
     } else if (count(State.FAILED) >= count(State.REPAIRED)) {
