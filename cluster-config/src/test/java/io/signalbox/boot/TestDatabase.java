@@ -57,6 +57,11 @@ public final class TestDatabase implements BeforeAllCallback, AfterAllCallback {
 
   @Override
   public void beforeAll(ExtensionContext context) throws SQLException {
+    create();
+  }
+
+  /** Creates the database of a test that cannot share one with its class. */
+  public void create() throws SQLException {
     server.get().administer("create database " + name + " template " + TestDatabaseServer.TEMPLATE);
     pool = new HikariDataSource();
     pool.setJdbcUrl(url());
@@ -84,6 +89,10 @@ public final class TestDatabase implements BeforeAllCallback, AfterAllCallback {
 
   @Override
   public void afterAll(ExtensionContext context) throws SQLException {
+    drop();
+  }
+
+  public void drop() throws SQLException {
     pool.close();
     server.get().administer("drop database " + name + " with (force)");
   }

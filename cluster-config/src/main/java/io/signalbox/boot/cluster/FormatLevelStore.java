@@ -196,7 +196,7 @@ public final class FormatLevelStore implements ClusterUpgrade {
     Future<?> stopped = system.getWhenTerminated().toCompletableFuture();
     while (!stopped.isDone()) {
       Optional<String> polled = stored.awaitNext(INTERVAL).flatMap(PolledQuery.Result::value);
-      if (polled.equals(Optional.of(Integer.toString(level.current())))) {
+      if (stopped.isDone() || polled.equals(Optional.of(Integer.toString(level.current())))) {
         continue;
       }
       try (Connection connection = database.pool().getConnection()) {

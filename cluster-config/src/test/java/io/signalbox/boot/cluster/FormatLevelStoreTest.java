@@ -16,29 +16,30 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Starts on a database of release 0.6, whose nodes are rows as those behind a pooler write. */
 @Timeout(120)
 class FormatLevelStoreTest {
-  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
-
   private static final String LEVEL = "select level as value from format_level";
   private static final String AUDIT = "select notes as value from audit_outbox";
   private static final String RELEASES = "select previous_version as value from release_change";
+
+  /** The store of an earlier test could still restore its level in a shared database. */
+  private final TestDatabase database = new TestDatabase();
 
   private LightNode node;
 
   @BeforeEach
   void startAtLevel9() throws Exception {
-    update("truncate cluster_node, audit_outbox, release_change");
+    database.create();
     update("update format_level set level = 9");
-    node = new LightNode(DATABASE, LightNode.config(""));
+    node = new LightNode(database, LightNode.config(""));
   }
 
   @AfterEach
-  void stop() {
+  void stop() throws SQLException {
     node.close();
+    database.drop();
   }
 
   @Test
@@ -103,23 +104,23 @@ class FormatLevelStoreTest {
 
   private FormatLevelStore start() throws Exception {
     return FormatLevelStore.start(
-        node.system, DATABASE.database(), () -> new UpgradeReport(List.of(), List.of(), List.of()));
+        node.system, database.database(), () -> new UpgradeReport(List.of(), List.of(), List.of()));
   }
 
   /** Adds a member. A heartbeat in the future keeps it connected for the whole test. */
-  private static void register(int newestLevel, String seenIn) throws SQLException {
+  private void register(int newestLevel, String seenIn) throws SQLException {
     update(
         "insert into cluster_node (address, incarnation, newest_level, backend, joined, seen_at)"
             + " values ('old:1', 'old:1#1', %d, 0, true, now() + interval '%s')"
                 .formatted(newestLevel, seenIn));
   }
 
-  private static void update(String sql) throws SQLException {
-    var _ = DATABASE.database().callBlocking(it -> Sql.update(it, sql));
+  private void update(String sql) throws SQLException {
+    var _ = database.database().callBlocking(it -> Sql.update(it, sql));
   }
 
-  private static List<String> query(String sql) throws SQLException {
-    return DATABASE
+  private List<String> query(String sql) throws SQLException {
+    return database
         .database()
         .callBlocking(it -> Sql.query(it, sql, row -> row.getString("value")));
   }
