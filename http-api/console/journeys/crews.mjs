@@ -142,7 +142,8 @@ export const crewJourneys = {
     await define({ maxTurns: 1 })
     const page = await open(`/runs/${await run()}`)
     await page.getByRole('heading', { level: 1, name: /was stopped before it had finished/ }).waitFor()
-    await page.getByText('The crew was stopped because it reached its limit of turns. “Paint” was left undone.', { exact: true }).waitFor()
+    // The sentence stands below the heading, and again in the result, which loads later.
+    await page.getByText('The crew was stopped because it reached its limit of turns. “Paint” was left undone.', { exact: true }).nth(1).waitFor()
     await page.getByRole('row', { name: /^Paint.*Not done/ }).waitFor()
     await define({ maxTurns: 1, onLimit: 'fault' })
     const id = await run()
