@@ -62,6 +62,8 @@ export const toolJourneys = {
     assert.equal(await page.getByLabel('Trust refund').isChecked(), false)
     await page.getByLabel('Trust refund').check()
     await user.press(page, 'button', 'Import 1 tool')
+    // The link stands in another table until the services have loaded.
+    await page.getByRole('table', { name: `Tools of ${name}` }).waitFor()
     await user.press(page, 'link', `${name}.refund`)
     await requireApproval(page, user)
     await page.getByText(/^Trusted, because/).waitFor()
@@ -87,6 +89,8 @@ export const toolJourneys = {
     await user.press(page, 'button', 'Declare trust …')
     await page.getByLabel('Trust lookup').check()
     await user.press(page, 'button', 'Save')
+    // The link moves up when the question above it disappears.
+    await page.getByRole('status').filter({ hasText: 'Can outsiders write' }).waitFor({ state: 'hidden' })
     await user.press(page, 'link', `${name}.lookup`)
     await page.getByText(/^Trusted, because/).waitFor()
     await user.press(page, 'button', 'Edit …')
