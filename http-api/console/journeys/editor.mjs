@@ -100,7 +100,8 @@ export const editorJourneys = {
     await page.getByRole('dialog').waitFor()
     await env.workflow(name, steps(2), '1.1.0')
     await user.press(page, 'button', /^Publish$/)
-    await user.press(page, 'button', 'Merge …')
+    // The page behind the dialog gets the same button when it next polls the versions.
+    await user.press(page, 'button', 'Merge …', page.getByRole('dialog'))
     await user.press(page, 'button', /^Merge$/)
     await user.fill(page, /^Publish …/, [], /^Publish$/)
     const { definition } = await env.request('GET', `/v1/workflows/default/${name}/1.2.0`)

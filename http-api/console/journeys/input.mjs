@@ -24,8 +24,8 @@ export const mouse = {
   },
   fill,
   name: 'with the mouse',
-  async press(page, role, name) {
-    await page.getByRole(role, { name }).first().click()
+  async press(page, role, name, within = page) {
+    await within.getByRole(role, { name }).first().click()
   },
   async write(page, label, text, within = page) {
     await within.getByLabel(label).fill(text)
@@ -55,8 +55,8 @@ export const keyboard = {
     }
     throw new Error(`The Tab key does not reach ${name}`)
   },
-  async press(page, role, name) {
-    await page.getByRole(role, { name }).first().waitFor()
+  async press(page, role, name, within = page) {
+    await within.getByRole(role, { name }).first().waitFor()
     await this.reach(page, name)
     await page.keyboard.press('Enter')
   },
