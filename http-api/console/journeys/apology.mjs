@@ -146,6 +146,8 @@ export const apologyJourneys = {
       .getByRole('link', { name: new RegExp(`${name}.refund`) })
       .first()
       .click()
+    // The list has opened its first request itself. That form is replaced when the link's page appears.
+    await approver.locator('[data-chosen]').waitFor()
     await user.write(approver, 'Amount', '200')
     await user.press(approver, 'button', /^Approve(?! in advance)/)
     assert.equal((await env.ended(run)).status, 'completed')

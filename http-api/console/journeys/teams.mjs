@@ -48,7 +48,8 @@ async function leadTeam(page, user, developer) {
   assert.equal(await page.getByRole('button', { name: 'Edit …' }).count(), 0)
   await assertAccessibleAtBothWidths(page, 'team')
   await user.press(page, 'link', 'List calls')
-  await page.getByRole('row', { name: new RegExp(developer) }).first().getByRole('link').click()
+  // The team's page stays until the next one has loaded, and it also has a row with this name and a link.
+  await page.getByRole('table', { name: 'Model calls' }).getByRole('row', { name: new RegExp(developer) }).first().getByRole('link').click()
   await page.getByText(`The messages are private to ${developer}.`).waitFor()
   assert.equal(await page.getByText(QUESTION).count(), 0)
 }
