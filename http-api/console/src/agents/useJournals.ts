@@ -13,7 +13,7 @@ const PAGE_SIZE = 500
 /** Loads the tool calls of the runs that explain a transcript. Only the run with open calls is followed live. */
 export function useJournals(turns: Turn[]): Journals {
   const open = runOfOpenCalls(turns) ?? ''
-  const live = useHistory(open, true).events
+  const live = useHistory(open).events
   const unsuccessful = runsOfUnsuccessfulCalls(turns)
   const runs = [...new Set(unsuccessful)].slice(-MAX_RUNS)
   const loaded = useQueries({

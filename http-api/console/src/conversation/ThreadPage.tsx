@@ -31,7 +31,7 @@ function Thread({ id, call }: { id: string; call?: string }) {
   const loaded = useThread(id, call)
   const { thread, error } = loaded
   const job = [thread?.items.find((each) => each.id === call), ...(thread?.items ?? [])].map((each) => each?.run ?? '').find(isJobId)
-  const { events } = useHistory(job ?? '', true)
+  const { events } = useHistory(job ?? '')
   // Only the list of threads has a line of the prompt.
   const preview = useQuery({ ...read('/v1/threads', { query: { thread: id, limit: 1 } }), enabled: !!thread && !thread.name }).data?.items[0]?.preview
   if (!thread) return error ? <ErrorPage error={error} reset={() => void cache.invalidateQueries()} /> : <LoadingPage />

@@ -19,13 +19,14 @@ const MAX_NUMBERS = 6
 interface ConversationProps {
   run: string
   name: string
-  live: boolean
+  endedAt: string | undefined
   events: HistoryEvent[]
 }
 
 /** Shows the turns of a conversation live. The main conversation also has those of nested crews. */
-export default function Conversation({ run, name, live, events }: ConversationProps) {
-  const words = useWords(run, name, live)
+export default function Conversation({ run, name, endedAt, events }: ConversationProps) {
+  const live = !endedAt
+  const words = useWords(run, name, endedAt)
   const { turns, unfinished } = useMemo(
     () => crewTurns(run, name, words, events, live),
     [run, name, words, events, live],
@@ -56,21 +57,21 @@ export default function Conversation({ run, name, live, events }: ConversationPr
   )
 }
 
-/** The stream starts again when the run ends, because only then does it tell which messages were never read. */
-function useWords(run: string, name: string, live: boolean) {
+/** The stream starts again whenever the run ends, because only then does it tell which messages were never read. */
+function useWords(run: string, name: string, endedAt: string | undefined) {
   const [words, setWords] = useState(NO_WORDS)
   useEffect(() => {
     const stop = new AbortController()
     void follow(`/v1/runs/${run}/${name === MAIN ? 'words' : `conversations/${name}`}?limit=500`, {
       signal: stop.signal,
-      done: () => !live,
+      done: () => !!endedAt,
       onEvents: (sent) => {
         const events = sent.map(({ data }) => ({ type: 'remark', run, ...JSON.parse(data) }) as WordsEvent)
         setWords((before) => applyEvents(before, events))
       },
     })
     return () => stop.abort()
-  }, [run, name, live])
+  }, [run, name, endedAt])
   return words
 }
 

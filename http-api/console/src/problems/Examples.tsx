@@ -49,7 +49,7 @@ function Example({ title, newest, isAffected = false }: { title: string; newest:
   const options = { enabled: isConfirmed || isPrivate === false, staleTime: 'static' as const }
   const { data: run, error } = useQuery({ ...read('/v1/runs/{id}', { path: { id } }), ...options })
   const cause = useQuery({ ...diagnosis(id), ...options, enabled: options.enabled && isAffected }).data?.causes[0]
-  const { events } = useHistory(options.enabled ? id : '', false)
+  const { events } = useHistory(options.enabled ? id : '')
   return (
     <Card
       title={title}

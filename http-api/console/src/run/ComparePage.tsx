@@ -42,8 +42,8 @@ export default function ComparePage() {
 
 function Comparison({ run, id, actions }: { run: Run; id: string; actions: ReactNode }) {
   const other = useSuspenseQuery(read('/v1/runs/{id}', { path: { id } })).data
-  const here = useHistory(run.id, !run.endedAt)
-  const there = useHistory(id, !other.endedAt)
+  const here = useHistory(run.id, run.endedAt)
+  const there = useHistory(id, other.endedAt)
   const pairs = paired(here.steps, there.steps)
   const parted = pairs.filter((pair) => pair.one?.state !== pair.other?.state)
   // A group fails together with its inner step, and the inner step is more informative.

@@ -63,7 +63,7 @@ function RunLoader({ id }: { id: string }) {
   const query = read('/v1/runs/{id}', { path: { id } })
   const { data: run, error } = useQuery(query)
   const source = useQuery({ ...workflowYaml(run?.workflow ?? { namespace: '', name: '', version: '' }), enabled: !!run })
-  const history = useHistory(id, !!run && !ENDED.includes(run.status), () => void cache.invalidateQueries({ queryKey: query.queryKey }))
+  const history = useHistory(id, run?.endedAt, () => void cache.invalidateQueries({ queryKey: query.queryKey }))
   const missing = error instanceof ApiError && error.problem.status === 404
   const found = useQuery({ ...diagnosis(id), enabled: missing }).data
   const loss = missing && describeLoss(found)
@@ -105,7 +105,7 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
   // The stream of the main conversation also has the words of the crews that a workflow starts.
   const conversations = [...new Set([...(isCrew || STARTS_CREW.test(text) ? ['main'] : []), ...named])].slice(0, 3)
   const modelCalls = (isJob || history.calls.some(({ model }) => model)) && <RunConversation run={run.id} isJob={isJob} events={history.events} />
-  const spoken = conversations.map((name) => <CrewConversation key={name} run={run.id} name={name} live={!ENDED.includes(run.status)} events={history.events} />)
+  const spoken = conversations.map((name) => <CrewConversation key={name} run={run.id} name={name} endedAt={run.endedAt} events={history.events} />)
   const showStep = (task: string) => {
     const block = blocks.filter((each) => task.startsWith(pointer(each))).at(-1)
     if (block) select(key(block.path))

@@ -8,10 +8,10 @@ const SHORT = 150
 const NONE: HistoryEvent[] = []
 
 /**
- * Streams a run's history from the start. `live` means that more events may arrive, and `changed` is called when they do.
+ * Streams a run's history from the start. `changed` is called when events arrive. The stream goes on whenever `endedAt` changes, as after a retry.
  * An empty ID has no history. Each model call of a job repeats the whole conversation, so a job's history is read without that content.
  */
-export function useHistory(id: string, live: boolean, changed?: () => void) {
+export function useHistory(id: string, endedAt?: string, changed?: () => void) {
   const [drawn, setDrawn] = useState({ id, events: NONE })
   const events = drawn.id === id ? drawn.events : NONE
   const [up, setUp] = useState(true)
@@ -37,6 +37,6 @@ export function useHistory(id: string, live: boolean, changed?: () => void) {
       },
     })
     return () => { stop.abort(); if (due) { clearTimeout(due); draw() } }
-  }, [id, live])
+  }, [id, endedAt])
   return { events, up, ...useMemo(() => summarize(events), [events]) }
 }
