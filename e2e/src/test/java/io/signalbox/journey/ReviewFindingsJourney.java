@@ -36,9 +36,10 @@ class ReviewFindingsJourney extends ComplianceReviewFixture {
     JsonNode details =
         Client.yaml(
             settle(deliver(push(rebased + diff(1, RISKY).replace("f.py", "g.py"))), "approve"));
-    for (String field : List.of("items", "findings", "reportedLines")) {
+    for (String field : List.of("items", "findings")) {
       assertThat(details.path(field).toString()).contains("g.py").doesNotContain("f.py");
     }
+    assertThat(details.path("reportedLines").toString()).contains("g.py:1", "f.py:9");
     assertThat(details.path("skippedFiles").isArray()).isTrue();
     assertThat(details.path("accepted").toString()).contains("Accepted by officer", "f.py");
     assertThat(settle(deliver(commit(1, RISKY + " # other")), "reject")).contains("f.py:1");
