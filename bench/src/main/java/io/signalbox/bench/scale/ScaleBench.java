@@ -147,10 +147,9 @@ public final class ScaleBench implements Benchmark {
     for (ScaleOperation operation : ScaleOperation.values()) {
       gateways.warmUp(operation, window(options));
     }
+    // A shorter time would count the work of once a minute either several times or not at all.
     return new OperationCostMeter(
-        gateways.databases(),
-        gateways::processorTime,
-        Duration.ofSeconds(options.quick() ? 20 : 60));
+        gateways.databases(), gateways::processorTime, Duration.ofMinutes(1));
   }
 
   private void measureCluster(
