@@ -364,6 +364,23 @@ class ListenJourney {
   }
 
   @Test
+  void aBranchThatListensSomeBatchesLaterStillGetsTheEarlierEvent() throws Exception {
+    String listen =
+        "{listen: {to: {one: {with: {type: slow, data: {number: %d}}, correlate: {job: {from: .data.job, expect: slow}}}}}}";
+    startGated(
+        "slow",
+        """
+        {hear: {fork: {compete: true, branches: [{a: %s}, {b: {do: [
+          {count: {for: {in: '${ [range(600)] }'}, do: [{step: {set: {a: 1}}}]}}, {first: %s}]}}]}}}
+        """
+            .formatted(listen.formatted(2), listen.formatted(1)));
+    publishNumbers("slow", 1, 2);
+    openGate("slow");
+
+    assertHandled("slow", 1, 1);
+  }
+
+  @Test
   void aTaskWithAFullQueueDoesNotHoldUpTheEventThatEmptiesIt() throws Exception {
     startGated(
         "full",

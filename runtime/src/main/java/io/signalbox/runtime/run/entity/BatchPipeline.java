@@ -418,6 +418,7 @@ final class BatchPipeline {
     RunEffectDeriver.of(run, rules, copy.events(), RunState.UNSTARTED, updated.state())
         .forEach(entity.dispatcher::execute);
     afterBatch(before, updated, rules, List.of(), List.of());
+    entity.dispatcher.onBatchEnded(copy.unfinished());
     if (copy.unfinished()) {
       entity.queue.add(new RunInput.Tick());
     }
@@ -458,6 +459,7 @@ final class BatchPipeline {
   private void startNextBatch(boolean unfinished) {
     entity.blobCache.trim();
     entity.memoryPermit.release();
+    entity.dispatcher.onBatchEnded(unfinished);
     if (unfinished) {
       entity.queue.add(new RunInput.Tick());
     } else {

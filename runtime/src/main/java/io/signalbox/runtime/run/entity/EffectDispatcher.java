@@ -40,6 +40,9 @@ final class EffectDispatcher {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
+  /** A branch that computes for longer than this many batches no longer delays the others. */
+  private static final int MAX_BUSY_BATCHES = 200;
+
   private final RunId run;
   private final RunDependencies dependencies;
   private final ActorContext<RunCommand> context;
@@ -51,6 +54,9 @@ final class EffectDispatcher {
   private final List<Perform> prefetched = new ArrayList<>();
   private final ChildRunClient children;
   private final KeyQueueClient keys;
+
+  /** The number of batches in a row that have left work for the next one. */
+  private long busyBatches;
 
   EffectDispatcher(
       RunId run,
@@ -226,7 +232,7 @@ final class EffectDispatcher {
                 : ChildRunClient.retryLater(publish.key(), effect));
   }
 
-  /** Collects the subscriptions of one event batch, whose tasks may compete for events. */
+  /** Collects the subscriptions of tasks that start together, and may compete for events. */
   private void subscribe(RunEffect.Subscribe subscribe) {
     if (subscribe.equals(subscribed.get(subscribe.subscription()))) {
       return;
@@ -237,8 +243,29 @@ final class EffectDispatcher {
     unsent.put(subscribe.subscription(), subscribe);
   }
 
+  /** Notes the end of a batch whose effects have been executed. */
+  void onBatchEnded(boolean hasMoreWork) {
+    busyBatches = hasMoreWork ? busyBatches + 1 : 0;
+    if (!unsent.isEmpty() && !awaitsOtherBranches()) {
+      context.getSelf().tell(new InternalRunCommand.SendSubscriptions());
+    }
+  }
+
+  /**
+   * A batch can end between the starts of two branches. The first must not take a kept event yet,
+   * because the second may listen for an earlier one.
+   */
+  private boolean awaitsOtherBranches() {
+    return busyBatches > 0
+        && busyBatches < MAX_BUSY_BATCHES
+        && unsent.values().stream().anyMatch(it -> !it.backlog().filters().isEmpty());
+  }
+
   /** Sends the collected subscriptions in one request. */
   void sendSubscriptions() {
+    if (awaitsOtherBranches()) {
+      return;
+    }
     List<RunEffect.Subscribe> effects = List.copyOf(unsent.values());
     unsent.clear();
     if (effects.isEmpty()) {
