@@ -381,6 +381,23 @@ class ListenJourney {
   }
 
   @Test
+  void aListenerGetsItsEventOnceTheOtherBranchWaitsForSomethingElse() throws Exception {
+    String listen =
+        "{listen: {to: {one: {with: {type: busy, data: {number: %d}}, correlate: {job: {from: .data.job, expect: busy}}}}}}";
+    startGated(
+        "busy",
+        """
+        {hear: {fork: {compete: true, branches: [{a: %s}, {b: {do: [
+          {count: {for: {in: '${ [range(600)] }'}, do: [{step: {set: {a: 1}}}]}}, {rest: {wait: PT1H}}, {late: %s}]}}]}}}
+        """
+            .formatted(listen.formatted(1), listen.formatted(2)));
+    publishNumbers("busy", 1, 1);
+    openGate("busy");
+
+    assertHandled("busy", 1, 1);
+  }
+
+  @Test
   void aTaskWithAFullQueueDoesNotHoldUpTheEventThatEmptiesIt() throws Exception {
     startGated(
         "full",

@@ -396,13 +396,13 @@ final class BatchPipeline {
         .memoryMonitor
         .afterBatch(decided.state(), updated.state(), decided.weight())
         .ifPresent(reason -> entity.queue.add(reason));
-    startNextBatch(decided.hasMoreWork());
+    startNextBatch(updated.state(), decided.hasMoreWork());
   }
 
   /** Completes a batch that has no events and therefore no row. */
   private void onNothingWritten(PersistedRun before, PersistedRun updated, DecidedBatch decided) {
     afterBatch(before, updated, decided.rules(), List.of(), decided.replies());
-    startNextBatch(decided.hasMoreWork());
+    startNextBatch(updated.state(), decided.hasMoreWork());
   }
 
   /** Completes the write of all rows of a fork. */
@@ -418,10 +418,16 @@ final class BatchPipeline {
     RunEffectDeriver.of(run, rules, copy.events(), RunState.UNSTARTED, updated.state())
         .forEach(entity.dispatcher::execute);
     afterBatch(before, updated, rules, List.of(), List.of());
-    entity.dispatcher.onBatchEnded(copy.unfinished());
     if (copy.unfinished()) {
       entity.queue.add(new RunInput.Tick());
     }
+    entity.dispatcher.onBatchEnded(() -> mayListenSoon(updated.state()));
+  }
+
+  /** A queued tick stands for work that a batch has left. */
+  private boolean mayListenSoon(RunState state) {
+    return entity.queue.find(RunInput.Tick.class).isPresent()
+        && definition.filter(it -> CompetingListens.arePossible(it, state)).isPresent();
   }
 
   private void execute(RunEffect effect, boolean claimed) {
@@ -456,14 +462,14 @@ final class BatchPipeline {
   }
 
   /** Starts the next batch for unfinished work or for inputs that arrived in the meantime. */
-  private void startNextBatch(boolean unfinished) {
+  private void startNextBatch(RunState state, boolean unfinished) {
     entity.blobCache.trim();
     entity.memoryPermit.release();
-    entity.dispatcher.onBatchEnded(unfinished);
     if (unfinished) {
       entity.queue.add(new RunInput.Tick());
     } else {
       entity.queue.requestFlush();
     }
+    entity.dispatcher.onBatchEnded(() -> mayListenSoon(state));
   }
 }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.Scheduler;
@@ -41,7 +42,7 @@ final class EffectDispatcher {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
   /** A branch that computes for longer than this many batches no longer delays the others. */
-  private static final int MAX_BUSY_BATCHES = 200;
+  private static final int MAX_HELD_BATCHES = 200;
 
   private final RunId run;
   private final RunDependencies dependencies;
@@ -55,8 +56,8 @@ final class EffectDispatcher {
   private final ChildRunClient children;
   private final KeyQueueClient keys;
 
-  /** The number of batches in a row that have left work for the next one. */
-  private long busyBatches;
+  /** The number of batches for which the unsent subscriptions have been held back. */
+  private int heldBatches;
 
   EffectDispatcher(
       RunId run,
@@ -243,27 +244,28 @@ final class EffectDispatcher {
     unsent.put(subscribe.subscription(), subscribe);
   }
 
-  /** Notes the end of a batch whose effects have been executed. */
-  void onBatchEnded(boolean hasMoreWork) {
-    busyBatches = hasMoreWork ? busyBatches + 1 : 0;
-    if (!unsent.isEmpty() && !awaitsOtherBranches()) {
-      context.getSelf().tell(new InternalRunCommand.SendSubscriptions());
-    }
-  }
-
   /**
-   * A batch can end between the starts of two branches. The first must not take a kept event yet,
-   * because the second may listen for an earlier one.
+   * Decides after a batch's effects whether its subscriptions wait for the next batch. A batch can
+   * end between the starts of two branches, and the first must not take a kept event while the
+   * second may yet listen for an earlier one. A task without kept events would miss some by
+   * waiting.
    */
-  private boolean awaitsOtherBranches() {
-    return busyBatches > 0
-        && busyBatches < MAX_BUSY_BATCHES
-        && unsent.values().stream().anyMatch(it -> !it.backlog().filters().isEmpty());
+  void onBatchEnded(BooleanSupplier mayListenSoon) {
+    boolean hasWaited = heldBatches > 0;
+    boolean waits =
+        !unsent.isEmpty()
+            && heldBatches < MAX_HELD_BATCHES
+            && unsent.values().stream().noneMatch(it -> it.backlog().filters().isEmpty())
+            && mayListenSoon.getAsBoolean();
+    heldBatches = waits ? heldBatches + 1 : 0;
+    if (hasWaited && !waits) {
+      sendSubscriptions();
+    }
   }
 
   /** Sends the collected subscriptions in one request. */
   void sendSubscriptions() {
-    if (awaitsOtherBranches()) {
+    if (heldBatches > 0) {
       return;
     }
     List<RunEffect.Subscribe> effects = List.copyOf(unsent.values());
