@@ -90,8 +90,12 @@ class ApprovalInboxJourney {
             .asText();
     decide(rita, id, "approve");
 
-    JsonNode item = await(rita, "decidedByMe=true", "Call pay").at("/items/0");
-    assertThat(item.path("request").asInt()).isEqualTo(2);
+    // On a busy node, the vote and the second request are in different batches.
+    JsonNode item =
+        Eventually.get(
+            "the second request",
+            () -> await(rita, "decidedByMe=true", "Call pay").at("/items/0"),
+            it -> it.path("request").asInt() == 2);
     assertThat(item.path("decisions")).isEmpty();
     assertThat(item.at("/myVote/decision").asText()).isEqualTo("approve");
   }
