@@ -255,7 +255,7 @@ final class EffectDispatcher {
     boolean waits =
         !unsent.isEmpty()
             && heldBatches < MAX_HELD_BATCHES
-            && unsent.values().stream().noneMatch(it -> it.backlog().filters().isEmpty())
+            && unsent.values().stream().allMatch(it -> it.backlog().filters().equals(it.filters()))
             && mayListenSoon.getAsBoolean();
     heldBatches = waits ? heldBatches + 1 : 0;
     if (hasWaited && !waits) {
