@@ -427,7 +427,9 @@ final class BatchPipeline {
   /** A queued tick stands for work that a batch has left. */
   private boolean mayListenSoon(RunState state) {
     return entity.queue.find(RunInput.Tick.class).isPresent()
-        && definition.filter(it -> CompetingListens.arePossible(it, state)).isPresent();
+        && definition
+            .filter(it -> CompetingListens.shouldWait(it, state, dependencies.clock().instant()))
+            .isPresent();
   }
 
   private void execute(RunEffect effect, boolean claimed) {
