@@ -190,7 +190,9 @@ class ApprovalLinkJourney {
       link("olga@example.com", "Sign first-token");
       asks("cached-token", "notify: [modern]");
       link("olga@example.com", "Sign cached-token");
-      assertThat(issuer.received("/token")).hasSize(2);
+      // Any node may send a mail, and each has its own cache of tokens.
+      int nodes = LiveNodes.Layout.selected() == LiveNodes.Layout.ONE ? 1 : 2;
+      assertThat(issuer.received("/token")).hasSizeBetween(2, 1 + nodes);
       assertThat(issuer.received("/token").getLast().body())
           .contains(
               "grant_type=client_credentials", "client_secret=secret-of-the-client", "scope=smtp");
