@@ -32,9 +32,8 @@ class CompetingListensTest {
   }
 
   private static boolean waitsAfter(int seconds, String branches) {
-    String fork = "- hear: {fork: {compete: true, branches: [%s]}}";
-    RunSimulator run =
-        RunSimulator.of(fork.formatted(branches.replace("LISTEN", LISTEN))).start("{}");
+    String fork = "- hear: {fork: {compete: true, branches: [" + branches + "]}}";
+    RunSimulator run = RunSimulator.of(fork.replace("LISTEN", LISTEN)).start("{}");
     return CompetingListens.shouldWait(run.definition(), run.state, START.plusSeconds(seconds));
   }
 }
