@@ -118,6 +118,10 @@ describe('the inbox in a browser', { skip }, () => {
     await page.getByText('No approvals are waiting for your decision.').waitFor()
     await assertDecided(env, titles)
 
+    // This change refreshes the list, which cancels the first request for its second page.
+    await env.workflow('change', ['nothing: { set: { done: true } }'])
+    const change = () => env.request('POST', '/v1/runs', { workflow: { namespace: 'default', name: 'change' } })
+    await page.route(/\/v1\/approvals\?.*cursor=/, change, { times: 1 })
     await keyboard.press(page, 'link', 'Your decisions')
     for (const count of [50, 100]) {
       await rows(page, 'Decided approvals')

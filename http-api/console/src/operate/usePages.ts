@@ -1,4 +1,5 @@
 import { useInfiniteQuery } from '@tanstack/react-query'
+import { useNextPage } from '../ui/useNextPage'
 
 interface Found<T> { items: T[]; nextCursor?: string }
 
@@ -8,5 +9,5 @@ export function usePages<T>(key: readonly unknown[], load: (cursor: string | und
     queryKey: [...key, 'pages'], queryFn: ({ pageParam, signal }) => load(pageParam, signal), refetchInterval,
     initialPageParam: undefined as string | undefined, getNextPageParam: ({ nextCursor }) => nextCursor, throwOnError: (_, { state }) => state.data === undefined,
   })
-  return { rows: pages.data?.pages.flatMap(({ items }) => items) ?? [], ready: pages.isSuccess, error: pages.error, more: pages.hasNextPage ? () => void pages.fetchNextPage() : undefined }
+  return { rows: pages.data?.pages.flatMap(({ items }) => items) ?? [], ready: pages.isSuccess, error: pages.error, more: useNextPage(key, pages) }
 }

@@ -3,6 +3,7 @@ import { useNavigate, useSearch } from '@tanstack/react-router'
 import { useRef } from 'react'
 import { ApiError, load, type Schemas } from '../api/gateway'
 import { joinPages, toValues, type ListValues, type Total } from './listState'
+import { useNextPage } from './useNextPage'
 
 export interface ListAddress {
   values: ListValues
@@ -74,6 +75,7 @@ export function useListRows<P extends keyof Items>(path: P, query: object, refet
     refetchInterval,
     throwOnError: (error) => error instanceof ApiError && error.problem.status === 403,
   })
+  const nextPage = useNextPage([path, query], pages)
   const loaded = pages.data?.pages ?? []
   const rows = joinPages(loaded)
   const [first] = loaded
@@ -84,7 +86,7 @@ export function useListRows<P extends keyof Items>(path: P, query: object, refet
   return {
     rows,
     total: first && total,
-    more: hasMore ? () => void pages.fetchNextPage() : undefined,
+    more: nextPage,
     error: pages.error,
     isOutdated: pages.isPlaceholderData,
     isFetching: pages.isFetching,
