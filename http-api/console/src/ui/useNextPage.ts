@@ -9,6 +9,8 @@ export function useNextPage(key: unknown, pages: UseInfiniteQueryResult<Infinite
   const { data, error, fetchNextPage, hasNextPage, isFetching } = pages
   const end = JSON.stringify([key, data?.pages.length])
   const [askedAt, setAskedAt] = useState<string>()
+  // A request that has succeeded or failed is not repeated.
+  if (askedAt && (askedAt !== end || (error && !isFetching))) setAskedAt(undefined)
   const wasCancelled = askedAt === end && hasNextPage && !isFetching && !error
   useEffect(() => {
     if (wasCancelled) void fetchNextPage({ cancelRefetch: false })
