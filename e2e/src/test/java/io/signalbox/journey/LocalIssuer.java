@@ -188,10 +188,11 @@ final class LocalIssuer implements AutoCloseable {
     return sign(claims, current());
   }
 
-  /** A token that holds. */
+  /** Returns a token that outlasts any test, however slow the machine is. */
   String token(String subject, String... groups) {
+    Date tomorrow = Date.from(Instant.now().plus(Duration.ofDays(1)));
     try {
-      return token(claims(subject, groups).build());
+      return token(claims(subject, groups).expirationTime(tomorrow).build());
     } catch (JOSEException e) {
       throw new IllegalStateException(e);
     }

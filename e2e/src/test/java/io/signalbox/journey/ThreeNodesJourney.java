@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.RecordingService.Said;
+import io.signalbox.testing.TestTime;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,6 +31,8 @@ class ThreeNodesJourney {
   private static ServerProcess node(Path data, int port, int index) throws Exception {
     return ServerProcess.start(
         data,
+        // Beside other tests, a node can stall for so long that the default would evict it.
+        Map.of("SIGNALBOX_CLUSTER_ACCEPTABLE_PAUSE", TestTime.scale(10) + "s"),
         "--port",
         Integer.toString(port),
         "--nodes",
