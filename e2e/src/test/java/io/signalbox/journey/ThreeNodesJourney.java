@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.testing.TestTime;
+import java.net.ConnectException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,6 +91,9 @@ class ThreeNodesJourney {
           "two members",
           () -> survivor.get("/v1/cluster").expect(200).json(),
           cluster -> cluster.path("members").size() == 2);
+    } catch (ConnectException e) {
+      throw new AssertionError(
+          "A node has stopped: " + Files.readString(data.resolve("errors")), e);
     }
     TestDataFolders.delete(data);
   }
