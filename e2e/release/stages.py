@@ -14,6 +14,8 @@ CONFORMANCE = ("ConformanceKitTest", "ConformanceKitJourney", "JqSuiteTest")
 #: These are tools that print figures for a user's own files.
 MEASUREMENTS = ("CodingAgentsPolicyTest#measure", "RecordedSessionsTest#*")
 JOURNEYS_PER_STAGE = 8
+#: The journeys on two nodes are divided by their first letters, so a new one moves no other to another stage.
+TWO_NODES_RANGES = (("A", "B"), ("C", "E"), ("F", "L"), ("M", "Q"), ("R", "S"), ("T", "Z"))
 SEED_STAGES = 2
 #: The compiler needs about 5,000 histories to warm up, so a stage plays many more.
 HISTORIES_PER_STAGE = 25_000
@@ -95,5 +97,13 @@ def _long_tier(commit: Commit) -> Iterator[Stage]:
     # Without a network namespace, the tests with Keycloak end before they write a report.
     reports = "TEST-keycloak.*", "TEST-mcp-sign-in.*"
     yield Stage("long/console", f"{TEST} --long console", reports, watches=_tests("http-api/console/journeys/*.test.mjs"))
+    yield from _two_nodes(commit)
+
+
+def _two_nodes(commit: Commit) -> Iterator[Stage]:
     split = "-Dtests.excludedTags=long -Dtests.nodes=split -Dsignalbox.cluster.max-message-size=16MiB"
-    yield Stage("long/two-nodes", f"{TEST} --long 'io/signalbox/journey/*Journey' {split}")
+    # The test command refuses a pattern that matches no class.
+    initials = sorted({it.name[0] for it in map(Path, commit.files) if it.match("io/signalbox/journey/*Journey.java")})
+    for first, last in TWO_NODES_RANGES:
+        classes = ",".join(f"io/signalbox/journey/{it}*Journey" for it in initials if first <= it <= last)
+        yield Stage(f"long/two-nodes/{first}-{last}", f"{TEST} --long '{classes}' {split}")
