@@ -92,7 +92,7 @@ start() {
     serve_here "$data/node-${index:-1}.pid" --port "$port" "$@" --foreground
   fi
   for i in $missing; do start_node "$i" "$@"; done
-  for i in $missing; do await_node "$i"; done
+  for i in $unannounced $missing; do await_node "$i"; done
   [ -r "$data/url" ] || return 0
   say "data folder $data"
   print_console_url "$(cat "$data/url")"
@@ -111,10 +111,13 @@ print_console_url() { # URL: prints to standard error, because scripts read stan
 find_missing() { # ARGUMENT...: sets $missing to the requested nodes that are not running
   missing=
   others=
+  unannounced=
   for i in 1 2 3 4 5 6 7 8 9; do
     if is_server "$data/node-$i.pid"; then
       say "Node $i is already running (process $pid) with the data folder $data."
       others=$arguments started=$data/node-$i.pid
+      # The command that started the first node may have ended before it could write the URL.
+      [ "$i" != 1 ] || [ -e "$data/url" ] || [ ! -f "$data/logs/console-1.log" ] || eval "unannounced=1 process_1=$pid"
     elif [ "$i" -le "$nodes" ] && [ "$i" = "${index:-$i}" ]; then
       missing="$missing $i"
     fi
@@ -214,7 +217,7 @@ await_node() { # INDEX: waits until the node is ready
     fi
     taken=$(($(date +%s) - begun))
     [ "$taken" -lt "${SIGNALBOX_START_TIMEOUT:-120}" ] || fail "The server is not ready after $taken s and is still starting." \
-      "Run \`signalbox server logs\` to see why, or \`signalbox server stop\` to stop it."
+      "Run this command again to wait longer, \`signalbox server logs\` to see why, or \`signalbox server stop\` to stop it."
     [ "$taken" -lt 1 ] || progress "Starting ($taken s)"
     sleep 0.1
   done

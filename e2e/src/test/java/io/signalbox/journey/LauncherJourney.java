@@ -25,8 +25,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the launcher from an unpacked distribution. */
 class LauncherJourney {
   /**
-   * Replaces Java. As a server, it prints the ready line and runs until it is stopped. When it
-   * creates a startup cache, it writes half of the file and waits until the file "gate" is removed.
+   * Replaces Java. As a server, it prints the ready line once there is no file "slow", and runs
+   * until it is stopped. When it creates a startup cache, it writes half of the file and waits
+   * until the file "gate" is removed.
    */
   private static final String STAND_IN =
       """
@@ -43,6 +44,7 @@ class LauncherJourney {
         *io.signalbox.boot.Main*) ;;
         *) exit ;;
       esac
+      while [ -e "$TMPDIR/../slow" ]; do sleep 0.1; done
       trap 'kill $!; exit' TERM
       echo ready http://127.0.0.1:7420
       sleep 60 &
@@ -109,6 +111,27 @@ class LauncherJourney {
     Said stopped = launch("stop");
     assertThat(stopped.code()).as(stopped.text()).isZero();
     assertThat(launch("stop").text()).contains("No server is running");
+  }
+
+  @Test
+  void aSecondStartWritesTheUrlOfAServerThatWasTooSlowForTheFirst() throws Exception {
+    replaceJava();
+    Path slow = Files.createFile(folder.resolve("slow"));
+    javaOptions = Map.of("SIGNALBOX_START_TIMEOUT", "0");
+    assertThat(launch("start").text()).contains("still starting", "Run this command again");
+    Path commands = folder.resolve("commands");
+    Eventually.get(
+        "the server runs",
+        () -> Files.exists(commands) && Files.readString(commands).contains("boot.Main"),
+        it -> it);
+    Said tooEarly = launch("start");
+    assertThat(tooEarly.code()).isEqualTo(1);
+    assertThat(tooEarly.text()).contains("already running", "still starting");
+
+    Files.delete(slow);
+    javaOptions = Map.of();
+    assertThat(launch("start").text()).contains("already running", "ready http://127.0.0.1:7420");
+    assertThat(folder.resolve("data/url")).hasContent("http://127.0.0.1:7420");
   }
 
   @Test
