@@ -138,7 +138,8 @@ public final class CliException extends Exception {
       case "policy_denied" ->
           "Change the call, or ask an administrator about the policy that denies it.";
       case "arguments_invalid" ->
-          "Correct the arguments. GET /v1/tools/NAME returns their schema as `parameters`.";
+          "Correct the arguments. For a tool of the gateway, GET /v1/tools/NAME returns their"
+              + " schema as `parameters`.";
       default -> hint(status);
     };
   }
@@ -146,8 +147,8 @@ public final class CliException extends Exception {
   private static String hint(int status) {
     return switch (status) {
       case 401 ->
-          "Set SIGNALBOX_KEY to a valid API key, or pass --data with the directory that contains"
-              + " admin.key.";
+          "Set SIGNALBOX_KEY to a valid API key, or unset it and pass --data with the directory"
+              + " that contains admin.key.";
       case 403 -> "Use the API key of a person or service that is allowed to do this.";
       case 404 ->
           "Check the name or ID. Lists such as `signalbox runs`, `signalbox approvals` and `signalbox keys` show them.";
