@@ -89,6 +89,7 @@ start() {
   if [ -n "$foreground" ] && [ -n "$missing" ]; then
     [ -z "$index" ] || set -- "$@" --node-index "$index"
     [ "${index:-1}" != 1 ] || echo "http://127.0.0.1:$port" >"$data/url"
+    rm -f "$data/logs/starting-${index:-1}"
     serve_here "$data/node-${index:-1}.pid" --port "$port" "$@" --foreground
   fi
   for i in $missing; do start_node "$i" "$@"; done
@@ -97,7 +98,7 @@ start() {
   say "data folder $data"
   print_console_url "$(cat "$data/url")"
   printf 'ready %s\n' "$(cat "$data/url")"
-  [ -z "$missing" ] || start_background_cache
+  [ -z "$unannounced$missing" ] || start_background_cache
 }
 
 print_console_url() { # URL: prints to standard error, because scripts read standard output
@@ -116,8 +117,11 @@ find_missing() { # ARGUMENT...: sets $missing to the requested nodes that are no
     if is_server "$data/node-$i.pid"; then
       say "Node $i is already running (process $pid) with the data folder $data."
       others=$arguments started=$data/node-$i.pid
-      # The command that started the first node may have ended before it could write the URL.
-      [ "$i" != 1 ] || [ -e "$data/url" ] || [ ! -f "$data/logs/console-1.log" ] || eval "unannounced=1 process_1=$pid"
+      # The command that started this node may have ended before the node was ready.
+      if [ -f "$data/logs/starting-$i" ]; then
+        unannounced="$unannounced $i"
+        eval "process_$i=$pid"
+      fi
     elif [ "$i" -le "$nodes" ] && [ "$i" = "${index:-$i}" ]; then
       missing="$missing $i"
     fi
@@ -194,6 +198,7 @@ start_node() { # INDEX ARGUMENT...: starts the node in the background
   [ "$nodes" = 1 ] || set -- "$@" --node-index "$node"
   console=$data/logs/console-$node.log
   : >"$console"
+  : >"$data/logs/starting-$node"
   # The file may name a server in another container, which then refuses this one.
   rm -f "$data/node-$node.previous"
   [ ! -f "$data/node-$node.pid" ] || mv "$data/node-$node.pid" "$data/node-$node.previous"
@@ -207,7 +212,8 @@ await_node() { # INDEX: waits until the node is ready
   eval "process=\$process_$1"
   begun=$(date +%s)
   while ! grep -q '^ready ' "$console"; do
-    if ! kill -0 "$process" 2>/dev/null; then
+    # Another user's process accepts no signal.
+    if ! kill -0 "$process" 2>/dev/null && ! is_server "$data/node-$1.pid"; then
       progress_end
       cat "$console" >&2
       mv "$data/node-$1.previous" "$data/node-$1.pid" 2>/dev/null || rm -f "$data/node-$1.pid"
@@ -221,7 +227,7 @@ await_node() { # INDEX: waits until the node is ready
     [ "$taken" -lt 1 ] || progress "Starting ($taken s)"
     sleep 0.1
   done
-  rm -f "$data/node-$1.previous"
+  rm -f "$data/node-$1.previous" "$data/logs/starting-$1"
   [ "${taken:-0}" -lt 1 ] || progress_end
   grep '^warning: ' "$console" >&2 || true
   # The server writes only the location of a new key, so that the key stays out of the logs.

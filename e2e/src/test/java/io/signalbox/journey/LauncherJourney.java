@@ -117,6 +117,8 @@ class LauncherJourney {
   void aSecondStartWritesTheUrlOfAServerThatWasTooSlowForTheFirst() throws Exception {
     replaceJava();
     Path slow = Files.createFile(folder.resolve("slow"));
+    Path url = Files.createDirectories(folder.resolve("data")).resolve("url");
+    Files.writeString(url, "http://127.0.0.1:1"); // A crash leaves this file.
     javaOptions = Map.of("SIGNALBOX_START_TIMEOUT", "0");
     assertThat(launch("start").text()).contains("still starting", "Run this command again");
     Path commands = folder.resolve("commands");
@@ -131,7 +133,7 @@ class LauncherJourney {
     Files.delete(slow);
     javaOptions = Map.of();
     assertThat(launch("start").text()).contains("already running", "ready http://127.0.0.1:7420");
-    assertThat(folder.resolve("data/url")).hasContent("http://127.0.0.1:7420");
+    assertThat(url).hasContent("http://127.0.0.1:7420");
   }
 
   @Test
