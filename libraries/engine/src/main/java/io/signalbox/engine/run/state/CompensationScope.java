@@ -1,5 +1,6 @@
 package io.signalbox.engine.run.state;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,6 +32,19 @@ public record CompensationScope(RunState state, Optional<TaskExecution> attempt)
                     .anyMatch(
                         task -> task.compensable().isPresent() && covers(task.task(), it.within())))
         .toList();
+  }
+
+  /**
+   * Returns the task that ended early, has succeeded and is the next to be undone. Until then its
+   * export must not replace those of later tasks, whose compensations may read them.
+   */
+  public Optional<InterruptedTask> nextLate() {
+    return interrupted().stream()
+        .filter(it -> it.work().result().isPresent())
+        .max(Comparator.comparingLong(InterruptedTask::id))
+        .filter(
+            late ->
+                state.saga().after(late).stream().noneMatch(it -> covers(it.task(), it.within())));
   }
 
   private boolean covers(String task, List<Long> within) {

@@ -50,8 +50,8 @@ public record SagaState(
     return new SagaState(stack().plus(task), cause, completed, failures, interrupted, unfinished);
   }
 
-  /** The tasks with which the workflow has gone on after the late call are undone before it. */
-  SagaState registerLate(InterruptedTask late, List<CompensableTask> tasks) {
+  /** Returns the tasks that came after the late call, and are therefore undone before it. */
+  List<CompensableTask> after(InterruptedTask late) {
     List<CompensableTask> all = new ArrayList<>(kept);
     int position = all.size();
     while (position > 0
@@ -59,7 +59,12 @@ public record SagaState(
         && !late.within().contains(all.get(position - 1).id())) {
       position--;
     }
-    all.addAll(position, tasks);
+    return all.subList(0, position);
+  }
+
+  SagaState registerLate(InterruptedTask late, List<CompensableTask> tasks) {
+    List<CompensableTask> all = new ArrayList<>(kept);
+    all.addAll(after(late).size(), tasks);
     return new SagaState(all, cause, completed, failures, interrupted, unfinished);
   }
 

@@ -112,6 +112,16 @@ class InterruptedWriteTest {
   }
 
   @Test
+  void aLateExportDoesNotReplaceThatOfALaterTask() {
+    String exported = "export: { as: '${ . }' }, " + UNDO.replace(".id", "$context.id");
+    String seat = ROOM.replace("room", "seat");
+    String tasks = "- pay: { try: [ " + TIMED + " ], catch: {} }\n" + seat + STAY;
+    RunSimulator play = start(tasks.replace(UNDO, exported));
+    control(play.pass(Duration.ofSeconds(2)), Verb.CANCEL);
+    assertThat(undoAll(charge(play))).containsExactly("seat", "C1");
+  }
+
+  @Test
   void aWriteThatFailsCleanlyIsNotUndone() {
     RunSimulator play = control(start(ROOM + CHARGE), Verb.CANCEL);
     play.fail(play.lastSent().key(), 1, "communication", 422);

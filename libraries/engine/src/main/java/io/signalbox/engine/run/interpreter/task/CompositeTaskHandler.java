@@ -216,20 +216,19 @@ public record CompositeTaskHandler(
       return;
     }
     var scope = CompensationScope.of(context.state(), execution);
-    List<InterruptedTask> interrupted = scope.interrupted();
-    Optional<InterruptedTask> succeeded =
-        interrupted.stream().filter(it -> it.work().result().isPresent()).findFirst();
-    if (succeeded.isPresent()) {
-      completer.completeLate(execution, succeeded.get().work());
-      context.schedule(execution.id());
-      return;
-    }
-    // The order depends on the writes in flight. A person may take too long to wait for.
+    Optional<InterruptedTask> late = scope.nextLate();
     Optional<CompensableTask> next = scope.next();
-    if (interrupted.stream().anyMatch(it -> next.isEmpty() || !it.awaitsPerson(context.state()))) {
+    boolean hasWork = late.isPresent() || next.isPresent();
+    // The order depends on the writes in flight. A person may take too long to wait for.
+    if (scope.interrupted().stream()
+        .filter(it -> it.work().result().isEmpty())
+        .anyMatch(it -> !hasWork || !it.awaitsPerson(context.state()))) {
       return;
     }
-    if (next.isPresent()) {
+    if (late.isPresent()) {
+      completer.completeLate(execution, late.get().work());
+      context.schedule(execution.id());
+    } else if (next.isPresent()) {
       CompensableTask entry = next.get();
       long id = context.nextSeq();
       context.record(
