@@ -216,6 +216,7 @@ await_node() { # INDEX: waits until the node is ready
     if ! kill -0 "$process" 2>/dev/null && ! is_server "$data/node-$1.pid"; then
       progress_end
       cat "$console" >&2
+      rm -f "$data/logs/starting-$1"
       mv "$data/node-$1.previous" "$data/node-$1.pid" 2>/dev/null || rm -f "$data/node-$1.pid"
       ! grep -qE 'OutOfMemoryError|Could not create the Java|initialization of VM|Could not find or load main' "$console" \
         || say "Check the JVM options in SIGNALBOX_JAVA_OPTS and JAVA_TOOL_OPTIONS. A heap of 512 MiB (-Xmx512m) is enough to start."

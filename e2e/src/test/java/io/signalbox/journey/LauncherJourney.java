@@ -175,6 +175,7 @@ class LauncherJourney {
 
     assertThat(pid).hasContent("999999999");
     assertThat(url).exists();
+    assertThat(data.resolve("logs/starting-1")).doesNotExist();
   }
 
   @Test
