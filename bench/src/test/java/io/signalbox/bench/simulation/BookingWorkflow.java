@@ -167,11 +167,14 @@ record BookingWorkflow(
     return task;
   }
 
-  private static ObjectNode undo(ObjectNode task, String item, String money, String ledger) {
+  private ObjectNode undo(ObjectNode task, String item, String money, String ledger) {
     ArrayNode steps = task.withArray("/metadata/signalbox/compensate");
     refund(steps, UNDO_STEPS.getFirst(), item, money, ".receipt");
     String booked = "$compensated.output" + ledger;
-    refund(steps, UNDO_STEPS.getLast(), item, booked, "$context[%s]".formatted(item));
+    // A retry can charge the card twice, and the context has room for only one of the receipts.
+    boolean isRetried = ending == Ending.TIMEOUT_AND_RETRY && item.contains("card");
+    String receipt = isRetried ? "$compensated.output.receipt" : "$context[%s]".formatted(item);
+    refund(steps, UNDO_STEPS.getLast(), item, booked, receipt);
     return task;
   }
 

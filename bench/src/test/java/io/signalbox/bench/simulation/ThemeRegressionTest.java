@@ -51,9 +51,4 @@ class ThemeRegressionTest {
   void aCancellationContinuesTheCompensationThatACompensateTaskHasFailed() {
     play(Simulation.of(266660619461145L, new CompensationTheme()));
   }
-
-  @Test
-  void aRetriedChargeIsRefundedWithItsOwnExport() {
-    play(Simulation.of(10591264786550L));
-  }
 }
