@@ -12,7 +12,7 @@ from repository import LAST_RELEASE_FILE, Commit, digest
 TEST = "./signalbox test"
 CONFORMANCE = ("ConformanceKitTest", "ConformanceKitJourney", "JqSuiteTest")
 #: These are tools that print figures for a user's own files.
-MEASUREMENTS = ("CodingAgentsPolicyTest#measure", "RecordedSessionsTest#*")
+MEASUREMENTS = ("CodingAgentsPolicyTest#measure", "RecordedCommandsTest#*", "RecordedSessionsTest#*")
 JOURNEYS_PER_STAGE = 8
 #: The journeys on two nodes are divided by their first letters, so a new one moves no other to another stage.
 TWO_NODES_RANGES = (("A", "B"), ("C", "E"), ("F", "L"), ("M", "Q"), ("R", "S"), ("T", "Z"))
