@@ -110,7 +110,8 @@ final class LiveRuns {
                     wait.path("waitId").asText(),
                     "",
                     HistoryResources.payment(wait.path("tool").asText(), wait.path("arguments")),
-                    List.of()));
+                    List.of(),
+                    false));
       }
     }
     return look;
@@ -166,9 +167,8 @@ final class LiveRuns {
     }
     for (JsonNode wait : run.path("waitingFor")) {
       String subject = wait.path("id").asText();
-      String waitId = chatWaits.getOrDefault(subject, wait).path("waitId").asText();
       switch (wait.path("kind").asText()) {
-        case "approval" -> addApproval(look, id, waitId, subject);
+        case "approval" -> addApproval(look, id, chatWaits.getOrDefault(subject, wait), subject);
         case "outcome" -> {
           tasks.put(subject, wait.path("task").asText());
           addOutcome(look, id, subject);
@@ -176,7 +176,9 @@ final class LiveRuns {
         case "run" -> add(subject);
         case "connection", "freeze", "quota" ->
             look.waits()
-                .add(new OpenWait(Kind.OTHER, caller, id, "", "", Optional.empty(), List.of()));
+                .add(
+                    new OpenWait(
+                        Kind.OTHER, caller, id, "", "", Optional.empty(), List.of(), false));
         default -> {}
       }
     }
@@ -214,19 +216,21 @@ final class LiveRuns {
     }
     Optional<Payment> payment = payments.getOrDefault(key, Optional.empty());
     if (payment.isPresent()) {
-      look.waits().add(new OpenWait(Kind.OUTCOME, caller, run, "", key, payment, List.of()));
+      look.waits().add(new OpenWait(Kind.OUTCOME, caller, run, "", key, payment, List.of(), true));
     }
   }
 
   /** An approval is read each time, because a call can be asked about again under another rule. */
-  private void addApproval(Look look, String run, String waitId, String id) {
+  private void addApproval(Look look, String run, JsonNode wait, String id) {
     JsonNode approval =
         get(accounts.cluster().adminKey(), "/v1/approvals/" + ClusterAccess.encode(id)).json();
     Optional<Payment> payment =
         HistoryResources.payment(approval.path("tool").asText(), approval.path("arguments"));
     List<String> rules = approval.at("/terms/rules").valueStream().map(JsonNode::asText).toList();
     if (payment.isPresent()) {
-      look.waits().add(new OpenWait(Kind.APPROVAL, caller, run, waitId, id, payment, rules));
+      String waitId = wait.path("waitId").asText();
+      boolean sent = wait.path("sent").asBoolean();
+      look.waits().add(new OpenWait(Kind.APPROVAL, caller, run, waitId, id, payment, rules, sent));
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param payment the arguments that were shown. An approval, a confirmation and an unknown outcome
  *     always have them.
  * @param rules the rules that an approval names as its reasons
+ * @param sent whether the call may have been sent already, so that its chat cannot withdraw it
  */
 public record OpenWait(
     Kind kind,
@@ -20,7 +21,8 @@ public record OpenWait(
     String waitId,
     String id,
     Optional<Order.Payment> payment,
-    List<String> rules) {
+    List<String> rules,
+    boolean sent) {
   /** Begins the rule of an approval that other people decide than a tool's own approvers. */
   public static final String OTHER_REVIEW = "review-by:";
 

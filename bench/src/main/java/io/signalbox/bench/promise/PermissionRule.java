@@ -253,7 +253,10 @@ final class PermissionRule {
     }
   }
 
-  /** Once the model works on a message, the waits of the turn that it has replaced are gone. */
+  /**
+   * Once the model works on a message, the waits of the turn that it has replaced are gone, except
+   * those of a call that may have been sent.
+   */
   private void checkRevisions(BookingEvidence booking) {
     int caller = booking.order().caller();
     if (booking.entrance() != Entrance.AGENT
@@ -286,6 +289,7 @@ final class PermissionRule {
                   it ->
                       it.isAccepted()
                           && it.began() > answered
+                          && it.held().filter(OpenWait::sent).isEmpty()
                           && it.reply().run().equals(dropped))) {
         report(
             "approved-after-edit",

@@ -75,7 +75,8 @@ final class EvidenceBuilder {
 
   EvidenceBuilder answer(Step.WaitRequest request, String id, Status status) {
     var wait =
-        new OpenWait(OpenWait.Kind.APPROVAL, 0, "run", id, id, Optional.of(PAYMENT), List.of());
+        new OpenWait(
+            OpenWait.Kind.APPROVAL, 0, "run", id, id, Optional.of(PAYMENT), List.of(), false);
     return send(request, Optional.of(wait), new Reply(status, "run", ""));
   }
 
@@ -86,7 +87,7 @@ final class EvidenceBuilder {
   EvidenceBuilder approveUnder(String rule, Payment payment) {
     var wait =
         new OpenWait(
-            OpenWait.Kind.APPROVAL, 0, "run", "", rule, Optional.of(payment), List.of(rule));
+            OpenWait.Kind.APPROVAL, 0, "run", "", rule, Optional.of(payment), List.of(rule), false);
     return send(
         new Step.Decide(0, true, 0), Optional.of(wait), new Reply(Status.ACCEPTED, "run", ""));
   }

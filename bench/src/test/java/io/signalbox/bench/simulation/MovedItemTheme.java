@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A workflow reads the unpaid orders and pays each, itself or in a child run, inside a try that
@@ -166,16 +167,24 @@ final class MovedItemTheme implements Theme {
 
     /**
      * A retry starts a child afresh, which sends the completed writes of the old one again. That
-     * includes a write whose outcome was unknown only until that child completed.
+     * includes a write whose outcome was unknown only until that child, or one that had taken it
+     * over, completed.
      */
     private boolean bindsRetry(String key) {
       return !inChild
-          || cluster.runs().stream()
-              .filter(it -> !(it.state().phase() instanceof RunPhase.Completed))
-              .flatMap(it -> it.batches().stream())
-              .flatMap(it -> it.facts().stream())
-              .anyMatch(
-                  it -> it instanceof RunEvent.CallUnknown unknown && unknown.key().equals(key));
+          || (facts(false)
+                  .anyMatch(
+                      it -> it instanceof RunEvent.CallUnknown unknown && unknown.key().equals(key))
+              && facts(true)
+                  .noneMatch(
+                      it -> it instanceof RunEvent.CallSettled call && call.key().equals(key)));
+    }
+
+    private Stream<RunEvent> facts(boolean ofCompletedRuns) {
+      return cluster.runs().stream()
+          .filter(it -> (it.state().phase() instanceof RunPhase.Completed) == ofCompletedRuns)
+          .flatMap(it -> it.batches().stream())
+          .flatMap(it -> it.facts().stream());
     }
 
     @Override

@@ -387,7 +387,8 @@ final class SimulatedGateway implements PlayedGateway {
             shown.map(SessionWait::waitId).orElse(""),
             held.id(),
             HistoryResources.payment(held.tool(), held.arguments()),
-            rules));
+            rules,
+            RunWaits.of(run.id, execution).filter(SessionWait::sent).isPresent()));
   }
 
   @Override

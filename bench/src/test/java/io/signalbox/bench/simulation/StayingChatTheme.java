@@ -12,6 +12,7 @@ import io.signalbox.bench.promise.Step;
 import io.signalbox.bench.promise.Violation;
 import io.signalbox.engine.crew.CrewCompiler;
 import io.signalbox.engine.run.state.RunPhase;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -133,12 +134,22 @@ record StayingChatTheme() implements Theme {
       return cluster.run(note).state().phase() instanceof RunPhase.Completed;
     }
 
+    /** A run that was stopped for its memory has faulted, so its message is not lost unnoticed. */
+    private boolean wasStopped(String note) {
+      return cluster.runs().stream()
+          .filter(it -> it.id.id().startsWith(note + "-"))
+          .anyMatch(
+              it ->
+                  it.state().phase() instanceof RunPhase.Faulted fault
+                      && fault.error().errorCode() == ErrorCode.LIMIT_EXCEEDED);
+    }
+
     @Override
     public List<Violation> check(Evidence evidence) {
       List<Violation> violations = new ArrayList<>();
       for (String note : notes) {
         int handled = sessionsByNote.getOrDefault(note, Set.of()).size();
-        if (handled > 1 || (handled == 0 && isAnswered(note))) {
+        if (handled > 1 || (handled == 0 && isAnswered(note) && !wasStopped(note))) {
           violations.add(
               new Violation(
                   handled > 1 ? Violation.Rule.NOTHING_TWICE : Violation.Rule.NOTHING_LOST,

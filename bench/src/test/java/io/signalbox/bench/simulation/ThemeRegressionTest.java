@@ -51,4 +51,19 @@ class ThemeRegressionTest {
   void aCancellationContinuesTheCompensationThatACompensateTaskHasFailed() {
     play(Simulation.of(266660619461145L, new CompensationTheme()));
   }
+
+  @Test
+  void aBackgroundRunThatIsStoppedForItsMemoryLosesNoMessageUnnoticed() {
+    play(Simulation.of(213601958762618L));
+  }
+
+  @Test
+  void aCallThatMayHaveBeenSentCanBeApprovedAfterItsMessageWasReplaced() {
+    play(Simulation.of(213601958772519L));
+  }
+
+  @Test
+  void aRetrySendsAgainWhatATimedOutChildHasTakenOverAndCompleted() {
+    play(Simulation.of(213601958777650L));
+  }
 }
