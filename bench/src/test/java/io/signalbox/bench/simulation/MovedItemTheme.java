@@ -13,6 +13,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.run.entity.SimulatedRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -167,22 +169,32 @@ final class MovedItemTheme implements Theme {
 
     /**
      * A retry starts a child afresh, which sends the completed writes of the old one again. That
-     * includes a write whose outcome was unknown only until that child, or one that had taken it
-     * over, completed.
+     * includes a write whose outcome was unknown only until that child completed, and one that a
+     * child took over and completed after its task had timed out.
      */
     private boolean bindsRetry(String key) {
-      return !inChild
-          || (facts(false)
-                  .anyMatch(
-                      it -> it instanceof RunEvent.CallUnknown unknown && unknown.key().equals(key))
-              && facts(true)
-                  .noneMatch(
-                      it -> it instanceof RunEvent.CallSettled call && call.key().equals(key)));
+      boolean wasUnknown =
+          facts(it -> !isCompleted(it))
+              .anyMatch(it -> it instanceof RunEvent.CallUnknown call && call.key().equals(key));
+      boolean wasCompletedLate =
+          facts(it -> isCompleted(it) && wasReleased(it))
+              .anyMatch(it -> it instanceof RunEvent.CallSettled call && call.key().equals(key));
+      return !inChild || (wasUnknown && !wasCompletedLate);
     }
 
-    private Stream<RunEvent> facts(boolean ofCompletedRuns) {
+    private static boolean isCompleted(SimulatedRun run) {
+      return run.state().phase() instanceof RunPhase.Completed;
+    }
+
+    private boolean wasReleased(SimulatedRun child) {
+      return facts(_ -> true)
+          .anyMatch(
+              it -> it instanceof RunEvent.ChildReleased end && end.run().equals(child.id.id()));
+    }
+
+    private Stream<RunEvent> facts(Predicate<SimulatedRun> runs) {
       return cluster.runs().stream()
-          .filter(it -> (it.state().phase() instanceof RunPhase.Completed) == ofCompletedRuns)
+          .filter(runs)
           .flatMap(it -> it.batches().stream())
           .flatMap(it -> it.facts().stream());
     }

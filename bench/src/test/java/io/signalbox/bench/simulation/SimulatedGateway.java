@@ -30,6 +30,7 @@ import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunCommand.Verb;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.runtime.run.entity.SimulatedRun;
 import java.time.Duration;
@@ -388,7 +389,10 @@ final class SimulatedGateway implements PlayedGateway {
             held.id(),
             HistoryResources.payment(held.tool(), held.arguments()),
             rules,
-            RunWaits.of(run.id, execution).filter(SessionWait::sent).isPresent()));
+            RunWaits.of(run.id, execution).filter(SessionWait::sent).isPresent()
+                && run.batches().stream()
+                    .flatMap(it -> it.facts().stream())
+                    .anyMatch(RunEvent.CallUnknown.class::isInstance)));
   }
 
   @Override

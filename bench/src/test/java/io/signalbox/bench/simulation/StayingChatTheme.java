@@ -12,7 +12,6 @@ import io.signalbox.bench.promise.Step;
 import io.signalbox.bench.promise.Violation;
 import io.signalbox.engine.crew.CrewCompiler;
 import io.signalbox.engine.run.state.RunPhase;
-import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -141,7 +140,7 @@ record StayingChatTheme() implements Theme {
           .anyMatch(
               it ->
                   it.state().phase() instanceof RunPhase.Faulted fault
-                      && fault.error().errorCode() == ErrorCode.LIMIT_EXCEEDED);
+                      && fault.error().detail().orElse("").contains("MiB of memory"));
     }
 
     @Override
