@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.run.ApprovalText;
+import io.signalbox.protocol.run.ApprovalView;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -159,6 +160,10 @@ final class ApprovalsCommand extends PageCommand {
       approval.at("/details/reasons").findValues("advice").stream()
           .findFirst()
           .ifPresent(it -> printField("advice", it.path("text").asText()));
+      if (approval.path("status").asText().equals("open")
+          && approval.path("details").has(ApprovalView.EARLIER_CALLS_FIELD)) {
+        printField("advice", ApprovalText.REPEAT_ADVICE);
+      }
     }
     if (!approval.path("relatedActions").isEmpty()) {
       out.println("Related actions:");

@@ -137,6 +137,8 @@ class TasksJourney {
     assertThat(web.get("/v1/tasks/" + name).json().path("waitingFor").findValuesAsText("kind"))
         .containsExactly("approval", "caller");
     Eventually.get("the approval is named", () -> why(run), it -> it.contains("has to decide"));
+    String approval = waits.at("/1/id").asText();
+    assertThat(why(run)).contains("signalbox approvals " + approval, "differ in every attempt");
   }
 
   @Test
@@ -163,7 +165,7 @@ class TasksJourney {
     report(web, first, "{report: stopped}");
 
     Eventually.get("a worker is missed", () -> why(run), it -> it.contains("Start a worker"));
-    assertThat(why(run)).contains("One of the approvers has to decide.");
+    assertThat(why(run)).contains("One of the approvers has to decide.").doesNotContain("repeat");
   }
 
   @Test

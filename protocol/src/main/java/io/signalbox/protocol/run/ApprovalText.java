@@ -54,6 +54,10 @@ public final class ApprovalText {
   public static final String MASK_WARNING =
       "A masked value may hide more than a credential, such as a further parameter or command. The hidden text is approved too.";
 
+  /** The command line's advice on a job's call that may repeat an earlier one. */
+  public static final String REPEAT_ADVICE =
+      "Approve the call to make it. To return the result of an earlier call that succeeded, reject this one with --earlier-call NUMBER. A decision covers only these arguments. If they differ in every attempt, as a random ID or a time does, correct the code first, or you will be asked again.";
+
   private ApprovalText() {}
 
   /**

@@ -2,9 +2,11 @@ package io.signalbox.incidents.diagnosis;
 
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Kind;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.run.ApprovalText;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Vote;
 import io.signalbox.protocol.run.CallState;
+import io.signalbox.protocol.run.RecordedApproval;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import java.util.Optional;
@@ -67,6 +69,19 @@ final class DiagnosisMessages {
             _ ->
                 editor
                     + " edited the arguments and therefore cannot approve them. Another approver has to decide. If there is none, have an administrator add one, or cancel the run and start it again with the right values.");
+  }
+
+  /** Returns the recommended action for a job's call that may repeat an earlier one. */
+  static Optional<String> remedyForRepeat(RunEvent.ApprovalRequested request) {
+    return request
+        .terms()
+        .filter(it -> it.rules().contains(RecordedApproval.RESTART))
+        .filter(_ -> request.details().has(ApprovalView.EARLIER_CALLS_FIELD))
+        .map(
+            _ ->
+                "%s The call may repeat an earlier one, which `signalbox approvals %s` lists. %s"
+                    .formatted(
+                        remedy(Kind.APPROVAL), request.approvalId(), ApprovalText.REPEAT_ADVICE));
   }
 
   /**

@@ -431,7 +431,10 @@ public final class RunDiagnoser {
       String reason =
           "“%s” waits for %s%s".formatted(DiagnosisMessages.title(it), approvers, deadline);
       Wait wait = waiting(it.task, approval, Kind.APPROVAL, reason);
-      return DiagnosisMessages.remedyAfterEdit(approval.event()).map(wait::withRemedy).orElse(wait);
+      return DiagnosisMessages.remedyAfterEdit(approval.event())
+          .or(() -> DiagnosisMessages.remedyForRepeat(approval.event()))
+          .map(wait::withRemedy)
+          .orElse(wait);
     }
 
     private static Wait simpleWait(TaskRecord it, Recorded<RunEvent> event) {
