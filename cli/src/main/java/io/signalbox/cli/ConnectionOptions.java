@@ -43,7 +43,7 @@ public final class ConnectionOptions {
         throw new IllegalArgumentException("The URL has no host.");
       }
       installNetwork(uri);
-      return new GatewayClient(uri, apiKey(address));
+      return new GatewayClient(uri, ownKey(address).or(this::adminKey));
     } catch (IllegalArgumentException e) {
       String message = "\"" + address + "\" is not a valid server URL: " + e.getMessage();
       throw CliException.local(message, "Use a URL such as " + DEFAULT_URL + ".");
@@ -112,11 +112,19 @@ public final class ConnectionOptions {
     return Path.of(System.getProperty("signalbox.home", "."));
   }
 
-  private Optional<String> apiKey(String address) {
+  /** Returns whether the local administrator's key is used because the user has given none. */
+  boolean fallsBackToAdminKey() throws CliException {
+    return ownKey(address()).isEmpty() && adminKey().isPresent();
+  }
+
+  private Optional<String> ownKey(String address) {
     Supplier<Optional<StoredLogin>> login = () -> StoredLogin.read(dataDirectory());
     return environmentVariable("SIGNALBOX_KEY")
-        .or(() -> login.get().filter(it -> it.isFor(address)).map(StoredLogin::key))
-        .or(() -> readFile(dataDirectory().resolve("admin.key")));
+        .or(() -> login.get().filter(it -> it.isFor(address)).map(StoredLogin::key));
+  }
+
+  private Optional<String> adminKey() {
+    return readFile(dataDirectory().resolve("admin.key"));
   }
 
   private static Optional<String> environmentVariable(String name) {

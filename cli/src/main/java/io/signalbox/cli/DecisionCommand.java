@@ -74,9 +74,10 @@ abstract class DecisionCommand extends ServerCommand {
             type.isMissingNode()
                 ? !data.hasNonNull(it.getKey()) || data.get(it.getKey()).isTextual()
                 : type.toString().contains("string");
+        String source = "The field " + it.getKey() + " does not take text, and its value";
         data.set(
             it.getKey(),
-            isText ? data.textNode(it.getValue()) : InputReader.readJson(it.getValue()));
+            isText ? data.textNode(it.getValue()) : InputReader.readJson(it.getValue(), source));
       }
     }
 
@@ -251,6 +252,7 @@ abstract class DecisionCommand extends ServerCommand {
     String wholeId = new ShortIdResolver(client).approval(id);
     String path = "/v1/approvals/" + CliPathEncoder.encode(wholeId);
     addChanges(body, client, path);
+    boolean isAdministrator = connection().fallsBackToAdminKey();
     JsonNode approval = client.post(path + "/decisions", body);
     StyledText status = AnsiStyle.ofStatus(approval.path("status").asText());
     String prefix = JsonText.fill(approval, "{id} is ");
@@ -259,6 +261,11 @@ abstract class DecisionCommand extends ServerCommand {
         () -> {
           out.println(prefix, status, JsonText.fill(approval, ": {title}"));
           ApprovalsCommand.describeEdit(approval).ifPresent(out::println);
+          if (isAdministrator) {
+            TerminalWriter.standardError()
+                .println(
+                    "note: SIGNALBOX_KEY is not set, so you decided with the local admin.key.");
+          }
         });
   }
 }

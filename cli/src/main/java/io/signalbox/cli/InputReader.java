@@ -62,13 +62,18 @@ public final class InputReader {
 
   /** Parses an argument that is inline JSON, {@code @FILE} or {@code -}. */
   public static JsonNode readJson(String argument) throws CliException {
+    return readJson(argument, "The input");
+  }
+
+  /** Like {@link #readJson(String)}, but {@code source} names a literal in the error message. */
+  static JsonNode readJson(String argument, String source) throws CliException {
     if (argument.equals("-")) {
       return CliJson.parse(readFile("-"), "Standard input");
     }
     if (argument.startsWith("@")) {
       return CliJson.parse(readFile(argument.substring(1)), argument.substring(1));
     }
-    return CliJson.parse(argument, "The input");
+    return CliJson.parse(argument, source);
   }
 
   /**

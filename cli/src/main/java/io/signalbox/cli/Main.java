@@ -70,11 +70,26 @@ public final class Main {
         && failure instanceof UnmatchedArgumentException unknown
         && unknown.getUnmatched().stream().limit(1).anyMatch(it -> it.matches("budgets?"))) {
       command.getErr().println(BUDGETS_HINT);
-    } else if (!UnmatchedArgumentException.printSuggestions(failure, command.getErr())) {
+    } else if (!UnmatchedArgumentException.printSuggestions(blameVerb(failure), command.getErr())) {
       command.usage(command.getErr(), command.getColorScheme());
     }
     command.getErr().flush();
     return CommandLine.ExitCode.USAGE;
+  }
+
+  /**
+   * A command such as {@code approvals} takes a misspelt verb for an ID, and refuses the real ID.
+   */
+  private static ParameterException blameVerb(ParameterException failure) {
+    var spec = failure.getCommandLine().getCommandSpec();
+    List<String> taken =
+        spec.positionalParameters().stream().flatMap(it -> it.stringValues().stream()).toList();
+    return failure instanceof UnmatchedArgumentException unknown
+            && !unknown.isUnknownOption()
+            && !spec.subcommands().isEmpty()
+            && String.join("", taken).matches("[a-z-]+")
+        ? new UnmatchedArgumentException(failure.getCommandLine(), taken)
+        : failure;
   }
 
   private static void printFailure(Exception failure) {

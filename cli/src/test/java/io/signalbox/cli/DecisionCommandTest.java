@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class DecisionCommandTest {
   @Test
@@ -72,6 +75,45 @@ class DecisionCommandTest {
   }
 
   @Test
+  void onlyAnOpenRepeatExplainsItsChoices() throws IOException {
+    String approval = "{\"id\": \"r-9\", \"tool\": \"pay\", \"status\": \"%s\", \"details\": %s}";
+    String repeat = "{\"earlierCalls\": [{\"call\": 3}]}";
+    assertThat(show(approval.formatted("open", repeat))).contains("--earlier-call", "attempt");
+    assertThat(show(approval.formatted("rejected", repeat))).doesNotContain("--earlier-call");
+    assertThat(show(approval.formatted("open", "{}"))).doesNotContain("--earlier-call");
+  }
+
+  private static String show(String approval) throws IOException {
+    try (CliHarness cli = serving(approval)) {
+      return cli.run("approvals", "r-9").out();
+    }
+  }
+
+  private static CliHarness serving(String approval) throws IOException {
+    return new CliHarness()
+        .at("/v1/approvals", 200, "{\"items\": [" + approval + "]}")
+        .at("/v1/approvals/r-9", 200, approval);
+  }
+
+  @Test
+  void aDecisionSaysIfItFellBackToTheAdministratorsKey(@TempDir Path data) throws IOException {
+    try (CliHarness cli = serving("{\"id\": \"r-9\", \"status\": \"approved\"}")) {
+      assertThat(cli.run("approve", "r-9", "--data", data.toString()).err()).isEmpty();
+      Files.writeString(data.resolve("admin.key"), "secret");
+      assertThat(cli.run("approve", "r-9", "--data", data.toString()).err()).contains("admin.key");
+    }
+  }
+
+  @Test
+  void aMisspeltVerbGetsASuggestion() {
+    assertThat(CliHarness.plain("approvals", "aprove", "r-9").err())
+        .containsPattern("Did you mean.*approvals approve");
+    assertThat(CliHarness.plain("approvals", "r-9", "aprove").err())
+        .containsPattern("Did you mean.*approvals approve");
+    assertThat(CliHarness.plain("approvals", "r-9", "--jsn").err()).contains("solutions: --json");
+  }
+
+  @Test
   void theRequesterOfACallIsNamedWithTheEndUserWhoConfirmed() {
     var approval = JsonNodeFactory.instance.objectNode().put("requestedBy", "service:shop");
     approval.putObject("details").put("endUser", "ann").put("confirmed", true);
@@ -97,6 +139,7 @@ class DecisionCommandTest {
             .at("/v1/approvals/r-4", 200, approval)
             .at("/v1/tools/pay", 200, tool)) {
       assertThat(cli.run("approve", "r-4", "--set", "amout=5").err()).contains("no argument amout");
+      assertThat(cli.run("approve", "r-4", "--set", "fee=two").err()).contains("The field fee");
       assertThat(cli.bodies).noneMatch(it -> it.contains("decision"));
       assertThat(cli.run("approve", "r-4", "--set", "fee=5").out())
           .contains("user:cat changed", "100", "900");
