@@ -188,7 +188,9 @@ def test_only_a_declared_exception_is_a_clean_failure(name: str, admin: Client, 
         with pytest.raises(signalbox.ActionFailed, match="The card is blocked"):
             charge("blocked")
         call = pool.submit(signalbox.bind(charge), fault)
-        admin.resolve_call(name + ".job", {"task": question(admin, name, "outcome")["task"], "outcome": "succeeded", "reason": "Charged."})
+        wait = question(admin, name, "outcome")
+        assert ("The function returned" in str(wait)) == (fault == "result")
+        admin.resolve_call(name + ".job", {"task": wait["task"], "outcome": "succeeded", "reason": "Charged."})
         assert isinstance(call.exception(TIMEOUT), signalbox.ResultUnavailable)
 
 

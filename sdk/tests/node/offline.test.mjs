@@ -36,6 +36,15 @@ test('a test approves, edits and rejects, and reads the calls', async (context) 
   assert.deepEqual(calls.map((it) => [it.job, it.arguments.amount, it.status]), [['a/ü', 40, 'completed'], ['edited', 5, 'completed'], ['rejected', 7, 'rejected']])
 })
 
+test('an unknown outcome says whether the function returned', async (context) => {
+  open(context)
+  const loop = {}
+  loop.self = loop
+  const send = action('send', ({ fails }) => fails ? assert.fail('Down.') : loop)
+  await assert.rejects(job('unrecorded', () => send({})), /The function returned/)
+  await assert.rejects(job('thrown', () => send({ fails: true })), ({ message }) => /Down/.test(message) && !/returned/.test(message))
+})
+
 const charge = action('charge', () => { throw new RangeError('No funds.') }, { cleanFailures: [RangeError] })
 for (const [ending, work, expected] of [
   ['a rejection', () => pay({}), { status: 'faulted', code: 'task_failed', message: /rejected/ }],

@@ -58,6 +58,8 @@ interface Answer {
   'io.signalbox/failure'?: { kind: ActionError['kind']; message: string; detail: string; code: string }
 }
 
+const UNRECORDED = 'The function returned, so a retry would run it again. Only its result could not be recorded. '
+
 type Report = { lease: unknown } & ({ result: unknown } | { error: string } | { unknown: string })
 
 const running = createContext<{ key: string; calls: number } | undefined>()
@@ -130,7 +132,7 @@ export function action<Input extends object, Rest extends unknown[], Output>(
       } catch (error) {
         if (!hasReturned && cleanFailures.some((it) => error instanceof it)) return { lease, error: error instanceof Error ? error.message : String(error) }
         console.warn(`The outcome of the protected function ${name} in the run ${job.run} is unknown.`, error)
-        return { lease, unknown: String(error) }
+        return { lease, unknown: `${hasReturned ? UNRECORDED : ''}${String(error)}` }
       }
     }
     return resultOf(await complete(job, params, execute, signal)) as Output
@@ -218,7 +220,7 @@ async function send(job: Job, id: string, report: Report): Promise<void> {
     while ((await job.rpc<{ pending: boolean }>('signalbox/report', report, id)).pending) await pause()
   } catch (error) {
     if (!(error instanceof SignalboxError)) throw error
-    if ([400, 413].includes(error.status) && 'result' in report) return send(job, id, { lease: report.lease, unknown: `The result was refused: ${error.message}` })
+    if ([400, 413].includes(error.status) && 'result' in report) return send(job, id, { lease: report.lease, unknown: `${UNRECORDED}The result was refused: ${error.message}` })
     if (error.code !== 'wait_ended') throw error
   }
 }

@@ -50,6 +50,7 @@ _FAILURES: dict[str, type[ActionError]] = {
 }
 _MAX_TEXT = 1000
 _MAX_RESULT_BYTES = 1 << 20
+_UNRECORDED = "The function returned, so a retry would run it again. Only its result could not be recorded. "
 #: The idempotency key of the running action, and the numbers for the actions that it calls.
 _running: ContextVar[tuple[str, Iterator[int]] | None] = ContextVar("signalbox_action", default=None)
 
@@ -311,6 +312,7 @@ class _Execution:
             return {"error": _text(f"The function did not run, because it cannot get the permitted arguments. {error}")}
         self.has_run = True
         clean = tuple(self.action.options.get("clean_failures", []))
+        has_returned = False
         try:
             try:
                 value = self.action.function(*self.arguments.bound.args, **self.arguments.bound.kwargs)
@@ -318,6 +320,7 @@ class _Execution:
             except clean as error:
                 self.raised = error
                 return {"error": _text(f"{type(error).__name__}: {error}")}
+            has_returned = True
             self.returned = self.action.types.result.encode(value), value
             if len(json.dumps(self.returned[0], ensure_ascii=False, separators=(",", ":")).encode()) > _MAX_RESULT_BYTES:
                 raise ValueError("The result has more than 1 MiB of JSON. Return a reference to the data instead.")
@@ -325,7 +328,7 @@ class _Execution:
         except Exception as error:
             self.raised = error
             _LOG.exception("%s raised an exception or returned no JSON, so its outcome is unknown.", self.action.name)
-            return {"unknown": _text(f"{type(error).__name__}: {error}")}
+            return {"unknown": _text(f"{_UNRECORDED if has_returned else ''}{type(error).__name__}: {error}")}
 
     @contextmanager
     def _holding(self, grant: dict[str, Any]) -> Iterator[None]:

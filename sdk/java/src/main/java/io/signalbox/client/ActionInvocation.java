@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * after an outage without a second effect. Only one thread may use it at a time.
  */
 final class ActionInvocation {
+  private static final String UNRECORDED =
+      "The function returned, so a retry would run it again. Only its result could not be recorded. ";
+
   /** The call whose function this thread is running. */
   static final ThreadLocal<ActionInvocation> RUNNING = new ThreadLocal<>();
 
@@ -164,7 +167,7 @@ final class ActionInvocation {
         outcome.put("error", e.getMessage() == null ? e.toString() : e.getMessage());
       } else {
         LOG.log(Level.WARNING, "The outcome of the call " + idempotencyKey + " is unknown.", e);
-        outcome.put("unknown", e.toString());
+        outcome.put("unknown", (hasReturned ? UNRECORDED : "") + e);
       }
     } finally {
       RUNNING.set(outer);
@@ -188,7 +191,8 @@ final class ActionInvocation {
       }
     } catch (SignalboxException e) {
       if (e instanceof InvalidRequestException && outcome.has("result")) {
-        send(outcome.retain("lease").put("unknown", "The result was refused: " + e.getMessage()));
+        String reason = UNRECORDED + "The result was refused: " + e.getMessage();
+        send(outcome.retain("lease").put("unknown", reason));
       } else if (!e.code().equals("wait_ended")) {
         throw e;
       }

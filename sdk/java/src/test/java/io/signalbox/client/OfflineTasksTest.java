@@ -82,6 +82,23 @@ class OfflineTasksTest {
         .isInstanceOf(WaitingException.class);
   }
 
+  @Test
+  void anUnknownOutcomeSaysWhetherTheFunctionReturned() {
+    JobHandle.ActionFunction<Refund, Object> pay =
+        it -> it.amount() > 0 ? new Object() : 1 / it.amount();
+    var paying =
+        client.task(
+            "paying",
+            Refund.class,
+            Object.class,
+            it -> JobHandle.current().action("pay", it, Object.class, ActionOptions.DEFAULT, pay));
+    assertThatThrownBy(() -> paying.run("unrecorded", new Refund(1)))
+        .hasMessageContaining("The function returned");
+    assertThatThrownBy(() -> paying.run("thrown", new Refund(0)))
+        .hasMessageContaining("by zero")
+        .hasMessageNotContaining("The function returned");
+  }
+
   /** Reads a task after an attempt that threw, with or without its call's failure as the cause. */
   private Integer resultAfter(String name, ActionOptions options, boolean hasCause) {
     JobHandle.ActionFunction<Refund, Integer> declined =
