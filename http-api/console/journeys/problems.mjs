@@ -120,6 +120,8 @@ export const problemJourneys = {
     await page.getByRole('row', { name: /payout:.*Repaired/ }).waitFor()
     await page.getByRole('row', { name: /^returns:.*Failing/ }).waitFor()
     await assertAccessible(page, 'problems-repaired')
+    await page.goto(env.url)
+    await page.getByRole('heading', { level: 1, name: 'One problem is open' }).waitFor()
     const { items, total } = await env.request('GET', '/v1/problems?orderBy=runs&count=true')
     const runs = items.map((it) => it.runs)
     assert.deepEqual([runs, total], [runs.toSorted((a, b) => a - b), items.length])

@@ -65,7 +65,7 @@ export default function HomePage() {
   const isNew = offersModels && latest?.length === 0
   const problems = useOpenProblems()
   const unfinished = useOtherUnfinished()
-  const open = problems.total
+  const open = problems.unrepaired
   const pending = questions.length > 0 && `${formatTotal(approvals.data)} ${questions.length === 1 ? 'approval is' : 'approvals are'} waiting for you`
   const title = isFrozen ? 'This gateway is a frozen copy'
     : open > 0 ? `${number(open)} ${open === 1 ? 'problem is' : 'problems are'} open`

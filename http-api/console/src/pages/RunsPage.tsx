@@ -215,14 +215,14 @@ function Attention({ counts: { faulted, failedChats = 0, unknownOutcomes }, held
     .filter(Boolean)
     .join(' ')
   const isHeld = held > 0 && !approvals?.items.length
-  if (!sentences && !isHeld && open.total === 0)
+  if (!sentences && !isHeld && open.unrepaired === 0)
     return open.isLoading || open.error ? null : 'No runs need your attention.'
   return (
     <>
-      {open.total > 0 && (
+      {open.unrepaired > 0 && (
         <>
           <Link to="/problems" search={{ state: 'open' } as never}>
-            {countOf(open.total, 'problem')} {open.total === 1 ? 'is' : 'are'} open
+            {countOf(open.unrepaired, 'problem')} {open.unrepaired === 1 ? 'is' : 'are'} open
           </Link>
           .{' '}
         </>

@@ -52,7 +52,7 @@ export const activityColumn = (by: ResourceKind): Column<{ name?: string }> => (
 function ActivityCell({ by, name }: ActivityProps) {
   const { activity, isLoaded, loadedAt } = useActivity(by, name, true)
   // A resource can have a problem although its own calls succeed.
-  const open = useOpenProblems().items.filter((problem) => concerns(problem, { by, name })).length
+  const open = useOpenProblems().items.filter((it) => !it.repaired && concerns(it, { by, name })).length
   if (!activity) return isLoaded && <span className="quiet">No calls</span>
   return (
     <div className="quiet">

@@ -14,7 +14,10 @@ export function useOpenProblems(filter: Filter = {}) {
   const enabled = usePermissions()('run:read')
   const query = read('/v1/problems', { query: { ...filter, state: 'open', count: true, limit: 100 } })
   const { data, error, isLoading } = useQuery({ ...query, enabled, refetchInterval: REFRESH_MS })
-  return { items: data?.items ?? [], total: data?.total ?? 0, error, isLoading }
+  const items = data?.items ?? []
+  // A repaired problem stays open until it has been quiet for a while, but needs nobody.
+  const unrepaired = (data?.total ?? 0) - items.filter((it) => it.repaired).length
+  return { items, unrepaired, error, isLoading }
 }
 
 /** Loads the problems that are rare or have ended, but have runs to repair. */
