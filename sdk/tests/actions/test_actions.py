@@ -189,7 +189,9 @@ def test_only_a_declared_exception_is_a_clean_failure(name: str, admin: Client, 
             charge("blocked")
         call = pool.submit(signalbox.bind(charge), fault)
         wait = question(admin, name, "outcome")
-        assert ("The function returned" in str(wait)) == (fault == "result")
+        why = until(lambda: next(iter(admin.request("GET", f"/v1/runs/{name}.job/diagnosis")["causes"]), None))["why"]
+        assert "it is unknown whether" in why
+        assert ("The function returned" in why) == (fault == "result")
         admin.resolve_call(name + ".job", {"task": wait["task"], "outcome": "succeeded", "reason": "Charged."})
         assert isinstance(call.exception(TIMEOUT), signalbox.ResultUnavailable)
 
