@@ -239,7 +239,7 @@ export const problemJourneys = {
     await page.goto(env.url)
     await user.press(page, 'link', /dispatch:/)
     await user.press(page, 'button', 'Repair …')
-    await page.getByText('{"order":7}').waitFor()
+    await page.getByRole('list', { name: 'Runs of the repair' }).getByText('{"order":7}').waitFor()
     assert.ok(await page.getByRole('button', { name: 'Repair', exact: true }).isDisabled())
     await assertAccessible(page, 'repair-waiting')
     await page.getByRole('checkbox', { name: /outcome is unknown/ }).press('Space')
