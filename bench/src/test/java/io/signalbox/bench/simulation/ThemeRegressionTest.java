@@ -48,6 +48,11 @@ class ThemeRegressionTest {
   }
 
   @Test
+  void aRequestThatReachesItsJobAfterItsRetryIsNoNewStep() {
+    play(Simulation.of(53605563978100L));
+  }
+
+  @Test
   void aCancellationContinuesTheCompensationThatACompensateTaskHasFailed() {
     play(Simulation.of(266660619461145L, new CompensationTheme()));
   }

@@ -48,6 +48,17 @@ public final class JobCallMatcher {
     return match instanceof JobCallMatch.Started it ? variants.withRenamed(it) : match;
   }
 
+  /**
+   * Returns whether a later request for the same step may have overtaken this one. Without a key or
+   * a stable ID, it would then be taken for a new step.
+   */
+  public boolean mayBeLateCopy() {
+    return request.isLate()
+        && tool.key().isEmpty()
+        && !sender.hasStableId()
+        && !equalCalls.isEmpty();
+  }
+
   private JobCallMatch matchByName() {
     if (tool.key().isPresent()) {
       return matchKey(JobCallNames.withKey(tool, tool.key().get()));

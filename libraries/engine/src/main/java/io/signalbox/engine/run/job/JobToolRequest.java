@@ -22,6 +22,11 @@ public record JobToolRequest(JobRequest.Tool tool, Request sender, boolean readO
     return callId().filter(id::equals).isPresent();
   }
 
+  /** Returns whether the request's hold has ended, so that nobody waits for its answer. */
+  boolean isLate() {
+    return tool.client().filter(it -> now.isAfter(it.heldUntil())).isPresent();
+  }
+
   /** Returns whether the sender has requested the call under another stable ID. */
   boolean isDistinctFrom(JobCall call) {
     return callId().isEmpty()

@@ -7,12 +7,13 @@ import io.signalbox.engine.run.interpreter.decision.RunInput;
 import io.signalbox.engine.run.job.JobCall;
 import io.signalbox.engine.run.job.JobHistory;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -25,13 +26,16 @@ class JobCallIdentityTest {
   /** The SDKs of release 0.6 send this ID with every call. */
   private static final String REUSED = "1";
 
+  private static final Duration HOLD = Duration.ofSeconds(1);
+
   private final LocalCallScenario model = new LocalCallScenario(true);
   private final RunSimulator job = model.run.tool("door", OnUnknownOutcome.ASK).start("{}");
   private String process = "first";
 
   private RunInput.JobRequested request(
       String tool, String id, Optional<String> key, String state) {
-    var client = new JobRequest.ToolClient(Optional.empty(), id, Instant.EPOCH, Optional.empty());
+    var client =
+        new JobRequest.ToolClient(Optional.empty(), id, job.now.plus(HOLD), Optional.empty());
     var call =
         new JobRequest.Tool(
             tool,
@@ -97,6 +101,34 @@ class JobCallIdentityTest {
       List.of("locked", "locked", "open", "locked", "locked").forEach(it -> call(REUSED, it));
       assertThat(job.sent()).hasSize(3);
     }
+  }
+
+  @Test
+  void aRequestThatItsRetryHasOvertakenIsNoNewStep() {
+    var delayed = request("door", REUSED, Optional.empty(), "locked");
+    job.now = job.now.plus(HOLD).plusMillis(1);
+    call(REUSED, "locked");
+    call(REUSED, "open");
+
+    assertThat(job.give(delayed).sent()).hasSize(2);
+    assertThat(job.refusal).containsInstanceOf(Refusal.TooBusy.class);
+
+    assertThat(call(REUSED, "locked")).isFalse();
+    assertThat(job.sent()).hasSize(3);
+  }
+
+  @Test
+  void aLateRequestStartsItsCallIfItCannotBeACopy() {
+    call("a", "locked");
+    var delayed =
+        List.of(
+            request("door", "b", Optional.empty(), "locked"),
+            request("door", REUSED, Optional.of("step"), "locked"),
+            request("door", REUSED, Optional.empty(), "open"));
+    job.now = job.now.plus(HOLD).plusMillis(1);
+    delayed.forEach(job::give);
+
+    assertThat(job.sent()).hasSize(4);
   }
 
   @Test

@@ -263,7 +263,15 @@ public record JobHandler(
     if (resent.isPresent()) {
       return answer(job, toolAnswer(tool, resent.get().id(), true, Optional.empty()));
     }
-    return apply(input, job, history, request, new JobCallMatcher(history, request).match());
+    JobCallMatcher matcher = new JobCallMatcher(history, request);
+    if (matcher.mayBeLateCopy()) {
+      return Optional.of(
+          new Refusal.TooBusy(
+                  "The request reached the job after its hold had ended. Send it again.",
+                  Duration.ofSeconds(1))
+              .withCode(ErrorCode.UNAVAILABLE));
+    }
+    return apply(input, job, history, request, matcher.match());
   }
 
   private Optional<Refusal> apply(
